@@ -78,6 +78,9 @@ class ClientWorkTest {
                 "CREATE TABLE pay (id int, amount int) WITH (connector = 'kafka', topic = 'pay', format = 'json',"
                         + " scan.startup.mode = 'earliest-offset', properties.bootstrap.servers = '${BROKER}')";
         assertThat(run(walt, source)).startsWith("42501");
+        assertThat(run(olga, "CREATE FUNCTION f() RETURNS int AS 'return 1' LANGUAGE 'Python'"))
+                .startsWith("42501")
+                .contains("--allow-python");
         assertThat(run(olga, source.replace("${BROKER}", "${BROKER:-x}"))).contains("Variables");
         assertThat(run(olga, source.replace("'kafka'", "'filesystem'"))).contains("cannot have this option");
         assertThat(run(olga, "CREATE FUNCTION twice(x int) RETURNS int RETURN y"))
@@ -196,7 +199,7 @@ class ClientWorkTest {
     }
 
     /** The first column of all rows, or the error. */
-    private static String run(Connection db, String sql) {
+    static String run(Connection db, String sql) {
         try (Statement statement = db.createStatement()) {
             StringJoiner values = new StringJoiner(",");
             if (statement.execute(sql)) {

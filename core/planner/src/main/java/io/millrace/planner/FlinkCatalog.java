@@ -25,6 +25,7 @@ import io.millrace.rewrite.FlinkEnvironment;
 import io.millrace.rewrite.JavaFunctions;
 import io.millrace.rewrite.PlainTables;
 import io.millrace.rewrite.PlanBuilder;
+import io.millrace.rewrite.PythonDeclaration;
 import io.millrace.rewrite.Tables;
 import java.time.ZoneId;
 import java.util.HashMap;
@@ -207,6 +208,11 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
                     @Override
                     public FunctionKind kind() {
                         return function.getDefinition().getKind();
+                    }
+
+                    @Override
+                    public Optional<List<LogicalType>> parameters() {
+                        return PythonDeclaration.of(function.getDefinition()).map(PythonDeclaration::parameters);
                     }
 
                     @Override

@@ -54,7 +54,7 @@ final class PlanCacheKey {
             key.add(file.text());
         }
         // A pipeline of a project has only some statements of its files.
-        script.statements().forEach(statement -> key.add(statement.position() + statement.text()));
+        script.statements().forEach(statement -> key.add(statement.position() + statement.fingerprint()));
         key.add(script.statements().stream().map(SqlStatement::dialect).toList().toString());
         namedFiles.forEach(key::add);
         for (Path library : options.libraries()) {

@@ -6,6 +6,7 @@ import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.tables.ColumnlessTable;
 import io.millrace.planner.tables.FileTables;
+import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlStatement;
@@ -68,6 +69,18 @@ public final class Planner {
         if (cache.load(key).isEmpty()) {
             SyntaxCheck.run(script, options);
             cache.store(key, new PlannedScript("", Map.of(), List.of(), List.of(), List.of(), Map.of(), List.of(), ""));
+        }
+    }
+
+    /**
+     * Imports or compiles the source code of a function, whether or not a pipeline calls it.
+     *
+     * @throws SqlError at the line that is wrong
+     */
+    public static void checkSource(Definitions.Definition function, PlannerOptions options) {
+        if (function.create().sourceFiles().isPresent()) {
+            PlanningEnvironment environment = PlanningEnvironment.create(options);
+            function.statements().forEach(statement -> environment.define(environment.withFiles(statement)));
         }
     }
 

@@ -27,6 +27,7 @@ import io.millrace.planner.flinksql.RecursionModule;
 import io.millrace.planner.flinksql.RecursiveSyntax;
 import io.millrace.planner.flinksql.StatementText;
 import io.millrace.planner.flinksql.SyntaxTraps;
+import io.millrace.planner.functions.SourceFunctions;
 import io.millrace.planner.result.AppliedCorrections;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -95,6 +96,7 @@ final class PlanningEnvironment {
 
     private final ErrorTranslation errors;
     private final TemporaryFunctions functions;
+    private final SourceFunctions sources;
     private final NamedFiles files;
     private final Dialects dialects;
     private final ExtraAggregateModule extraAggregates;
@@ -121,13 +123,14 @@ final class PlanningEnvironment {
                 models,
                 new RefusalPlaces(environment, declarations.values())::find);
         this.functions = new TemporaryFunctions(environment);
+        this.sources = new SourceFunctions(environment, options.libraries(), loader);
         this.files = new NamedFiles(environment, options.files());
         this.dialects = new Dialects(environment);
         this.extraAggregates = new ExtraAggregateModule(environment);
         this.recursions = new RecursionModule(environment);
         this.served = new ServedCatalog(environment);
         this.analysis =
-                new PlanAnalysis(environment, served, () -> PlannedScript.classLoader(List.copyOf(jars), loader));
+                new PlanAnalysis(environment, served, () -> sources.compiled().classLoader(jars, loader));
         this.tablesAsQueries = new TableAsQuery(environment, served, analysis);
     }
 
@@ -150,6 +153,11 @@ final class PlanningEnvironment {
         return dialects;
     }
 
+    /** Returns whether it was a function in SQL or in Python. */
+    boolean dropFunction(String name) {
+        return dialects.dropFunction(name) || sources.dropPython(name);
+    }
+
     Names names() {
         return errors.names();
     }
@@ -160,7 +168,8 @@ final class PlanningEnvironment {
 
     /** The statement as the planner takes it, in its dialect, with tables for the files that it names, and aggregates and recursion in its own syntax. */
     SqlStatement withFiles(SqlStatement given) {
-        if (InlineFunctions.isDefinition(given) || TypeStatements.covers(given)) {
+        sources.compileJava(given, jars);
+        if (InlineFunctions.isDefinition(given) || given.isPythonFunction() || TypeStatements.covers(given)) {
             return given;
         }
         if (given.dialect() == SqlDialect.POSTGRES) {
@@ -210,7 +219,7 @@ final class PlanningEnvironment {
     /** Runs a statement that changes catalogs. */
     void define(SqlStatement given) {
         try {
-            if (dialects.define(given)) {
+            if (sources.definePython(given) || dialects.define(given)) {
                 return;
             }
         } catch (RuntimeException e) {
@@ -573,6 +582,7 @@ final class PlanningEnvironment {
                 files,
                 "",
                 List.of(),
+                sources.codeOf(json),
                 new PlannerRevision(PlannerRevision.CURRENT, corrections));
     }
 

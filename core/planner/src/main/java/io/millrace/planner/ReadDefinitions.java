@@ -55,6 +55,11 @@ public final class ReadDefinitions {
         return byName.containsKey(Name.of(StatementNames.Kind.FUNCTION, name));
     }
 
+    public boolean isPythonFunction(String name) {
+        Definition function = byName.get(Name.of(StatementNames.Kind.FUNCTION, name));
+        return function != null && function.create().isPythonFunction();
+    }
+
     public boolean isExpandableFunction(String name) {
         return Optional.ofNullable(byName.get(Name.of(StatementNames.Kind.FUNCTION, name)))
                 .filter(this::isExpandable)

@@ -145,8 +145,7 @@ final class ScriptDefinitions {
             environment.dialects().dropType(name.text());
             return;
         } else if (definition == null
-                || (name.kind() == StatementNames.Kind.FUNCTION
-                        && environment.dialects().dropFunction(name.text()))) {
+                || (name.kind() == StatementNames.Kind.FUNCTION && environment.dropFunction(name.text()))) {
             return;
         }
         SqlStatement create = definition.create();

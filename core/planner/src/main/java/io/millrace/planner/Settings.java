@@ -18,6 +18,7 @@ import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
+import io.millrace.python.PythonLimits;
 import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -167,6 +168,7 @@ final class Settings {
         Map<String, ConfigOption<?>> options = new TreeMap<>();
         options.put(OptimizerChoice.OPTION.key(), OptimizerChoice.OPTION);
         options.put(ClientTypes.KEY, ClientTypes.option());
+        PythonLimits.OPTIONS.forEach(option -> options.put(option.key(), option));
         options.put(OnError.OPTION.key(), OnError.OPTION);
         options.put(OnOverflow.OPTION.key(), OnOverflow.OPTION);
         options.put(KeyedChangelogs.OPTION.key(), KeyedChangelogs.OPTION);

@@ -1,6 +1,7 @@
 package io.millrace.planner;
 
 import io.millrace.planner.flinksql.InlineFunctions;
+import io.millrace.planner.functions.PythonStatement;
 import io.millrace.planner.postgres.syntax.TypeParser;
 import io.millrace.planner.tables.ColumnlessTable;
 import io.millrace.planner.text.FileSchema;
@@ -23,6 +24,8 @@ final class SyntaxCheck {
                 environment.set(statement);
             } else if (statement.kind() == StatementKind.RESET) {
                 environment.reset(statement);
+            } else if (statement.isPythonFunction()) {
+                var unused = PythonStatement.parse(statement);
             } else if (TypeStatements.covers(statement)) {
                 if (statement.kind() == StatementKind.CREATE_TYPE) {
                     var unused = PostgresStatements.placed(

@@ -1,6 +1,10 @@
 package io.millrace.rewrite;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URL;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.flink.configuration.Configuration;
@@ -27,6 +31,8 @@ import org.apache.flink.table.operations.ModifyType;
 import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.operations.SinkModifyOperation;
 import org.apache.flink.table.resource.ResourceManager;
+import org.apache.flink.table.resource.ResourceType;
+import org.apache.flink.table.resource.ResourceUri;
 import org.apache.flink.util.FlinkUserCodeClassLoaders;
 import org.apache.flink.util.MutableURLClassLoader;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +126,14 @@ public final class FlinkEnvironment extends TableEnvironmentImpl {
 
     ModuleManager modules() {
         return modules;
+    }
+
+    public void addJar(Path jar) {
+        try {
+            resourceManager.registerResources(List.of(new ResourceUri(ResourceType.JAR, jar.toString())));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Sees the jars that statements have added. */

@@ -37,6 +37,10 @@ public final class JavaFunctions {
     /** How a plan names a function. It also declares the function's effects. */
     public static FunctionIdentifier identifier(ContextResolvedFunction resolved, Effects effects) {
         FunctionDefinition definition = resolved.getDefinition();
+        Optional<PythonDeclaration> python = PythonDeclaration.of(definition);
+        if (python.isPresent()) {
+            return new FunctionIdentifier.Python(python.get().name());
+        }
         String className = definition.getClass().getName();
         FunctionIdentifier function = resolved.getIdentifier()
                 .map(name -> name.getSimpleName()

@@ -48,6 +48,7 @@ final class SqlCorpus {
                         List.of("test", folder.getParent().toString(), "--filter", "tests/" + file.getFileName()),
                         List.of(" 0 failed")));
             } else if (!folder.endsWith("database") // PostgreSQL's SQL
+                    && !folder.endsWith("fraud/python") // needs Python, and a trained model
                     && !file.endsWith("sources.sql") // these two have no query
                     && !file.endsWith("deliveries/customers.sql")) {
                 explain(

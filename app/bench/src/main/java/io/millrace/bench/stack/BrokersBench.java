@@ -24,9 +24,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /** Measures the CPU time of three layers of views with the embedded broker, and with a broker in another process, whose time counts too. */
 public final class BrokersBench {
     private static final String TOPIC = "sales";
-    private static final String SQL = """
+    static final String SOURCE = """
             CREATE TABLE sales (id BIGINT, shop STRING, cents BIGINT) WITH ('connector' = 'kafka', 'topic' = 'sales', 'format' = 'json',
               'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset');
+            """;
+    private static final String SQL = SOURCE + """
             CREATE MATERIALIZED VIEW paid AS SELECT * FROM sales WHERE cents > 0;
             CREATE MATERIALIZED VIEW sums AS SELECT shop, COUNT(*) AS n, SUM(cents) AS cents FROM paid GROUP BY shop;
             CREATE MATERIALIZED VIEW total AS SELECT SUM(n) AS n FROM sums;
@@ -39,6 +41,12 @@ public final class BrokersBench {
     private final ServerSettings settings;
     private final int events;
     private final Consumer<String> progress;
+
+    enum Broker {
+        EMBEDDED,
+        EXTERNAL,
+        EXTERNAL_UNCOUNTED
+    }
 
     public record Pair(double embeddedCpuSeconds, double externalCpuSeconds) {
         double ratio() {
@@ -80,25 +88,31 @@ public final class BrokersBench {
         List<Pair> pairs = new ArrayList<>();
         while (pairs.size() < pairCount) {
             progress.accept("pair " + (pairs.size() + 1) + " of " + pairCount + " ...");
-            pairs.add(new Pair(cpuSeconds(false), cpuSeconds(true)));
+            pairs.add(new Pair(
+                    cpuSeconds(settings, SQL, events, Broker.EMBEDDED),
+                    cpuSeconds(settings, SQL, events, Broker.EXTERNAL)));
         }
         double[] ratios = pairs.stream().mapToDouble(Pair::ratio).sorted().toArray();
         return new Result(events, pairs, (ratios[(pairCount - 1) / 2] + ratios[pairCount / 2]) / 2);
     }
 
-    private double cpuSeconds(boolean isExternal) throws IOException, SQLException, InterruptedException {
+    /** @param sql has {@link #SOURCE}, and a view {@code total} whose column {@code n} counts the events */
+    static double cpuSeconds(ServerSettings settings, String sql, int events, Broker kind)
+            throws IOException, SQLException, InterruptedException {
         Path folder = Files.createTempDirectory("millrace-bench");
         Path project = folder.resolve("views/project");
         try (MillraceServer broker =
                         new MillraceServer(settings, Files.createDirectories(folder.resolve("broker/project")));
                 MillraceServer server = new MillraceServer(settings, Files.createDirectories(project))) {
             Map<String, ProcessHandle> processes = new HashMap<>();
-            if (isExternal) {
+            if (kind != Broker.EMBEDDED) {
                 broker.start(List.of());
                 server.useBrokerOf(broker);
+            }
+            if (kind == Broker.EXTERNAL) {
                 processes.put("The broker", broker.process());
             }
-            Files.writeString(project.resolve("shop.sql"), SQL);
+            Files.writeString(project.resolve("shop.sql"), sql);
             server.start(List.of());
             processes.put("Millrace", server.process());
             try (Topics topics = new Topics(server.bootstrapServers(), Duration.ofMinutes(1))) {

@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             BenchStackCommand.class,
             BenchBrokersCommand.class,
+            BenchPythonCommand.class,
             BenchReadersCommand.class,
             BenchSubscribersCommand.class,
             BenchLayersCommand.class,

@@ -9,14 +9,16 @@ import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.ProjectCatalog;
-import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.functions.FunctionFolder;
+import io.millrace.planner.text.SourceFiles;
+import io.millrace.python.WorkerScripts;
 import io.millrace.serve.pipeline.ChangePlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -95,10 +97,17 @@ final class PlanCommand implements Callable<Integer> {
         Path draft = ProjectChanges.drafts(service.project()).resolve(name);
         try {
             Files.createDirectories(draft);
-            for (ProjectFile file : ProjectCatalog.read(from, Map.of()).files()) {
-                Files.createDirectories(
-                        Objects.requireNonNull(draft.resolve(file.path()).getParent()));
-                Files.copy(from.resolve(file.path()), draft.resolve(file.path()));
+            List<String> paths = new ArrayList<>();
+            ProjectCatalog.read(from, Map.of()).files().forEach(file -> paths.add(file.path()));
+            FunctionFolder.list(from).keySet().forEach(path -> paths.add(SourceFiles.FOLDER + "/" + path));
+            for (String path : paths) {
+                Files.createDirectories(draft.resolve(path).resolveSibling(""));
+                Files.copy(from.resolve(path), draft.resolve(path));
+            }
+            Path environment =
+                    service.project().resolve(WorkerScripts.ENVIRONMENT).toAbsolutePath();
+            if (Files.isDirectory(environment)) {
+                Files.createSymbolicLink(draft.resolve(WorkerScripts.ENVIRONMENT), environment);
             }
             String answer = service.plan(name, comparesRows).toString();
             // Errors point into the files that the user has.

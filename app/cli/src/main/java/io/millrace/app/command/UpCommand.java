@@ -129,6 +129,12 @@ final class UpCommand implements Callable<Integer> {
     private SqlPortOptions sqlPort = new SqlPortOptions();
 
     @Option(
+            names = "--allow-python",
+            description =
+                    "Let SQL clients that log in with the role operate create Python functions, which can do whatever the server's process can.")
+    private boolean allowsPython;
+
+    @Option(
             names = "--allow-ddl",
             description =
                     "Let clients without a login change files in the folder: run CREATE, ALTER and DROP, and save dashboards on the page.")
@@ -263,7 +269,8 @@ final class UpCommand implements Callable<Integer> {
                 Backups backups = new Backups(layout(kafka.dataDirectory()), backupSettings(), said::say);
                 ProjectFeeds feeds = ProjectFeeds.open(
                         kafka.bootstrapServers(), layout(kafka.dataDirectory())::id, service::areAllPipelinesRunning);
-                SqlService sql = sqlPort.open(address, stage.serving(), service.edits(allowsDdl), terminal);
+                SqlService sql =
+                        sqlPort.open(address, stage.serving(), service.edits(allowsDdl, allowsPython), terminal);
                 Verifications verifications = new Verifications(
                         () -> service.checks(sql.momentQueries()),
                         verify.settings(),

@@ -14,8 +14,12 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Variables such as {@code MILLRACE_BROKER_PORT}, and {@code MILLRACE_SET_REGION} for {@code --set REGION=…}. */
 final class SettingsEnvironment {
     /** What the program's start and its tests take. */
-    private static final Set<String> OTHERS =
-            Set.of("MILLRACE_JAVA_HOME", "MILLRACE_JAVA_OPTIONS", "MILLRACE_TEST_PROGRAMS", "MILLRACE_TEST_HIDE");
+    private static final Set<String> OTHERS = Set.of(
+            "MILLRACE_JAVA_HOME",
+            "MILLRACE_JAVA_OPTIONS",
+            "MILLRACE_PYTHON",
+            "MILLRACE_TEST_PROGRAMS",
+            "MILLRACE_TEST_HIDE");
 
     private SettingsEnvironment() {}
 

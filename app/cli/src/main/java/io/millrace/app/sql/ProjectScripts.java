@@ -8,6 +8,7 @@ import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.catalog.ProjectPlanner;
+import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
@@ -128,7 +129,11 @@ public final class ProjectScripts {
                 unread.add(file.path() + " was skipped: " + error.getMessage());
             }
         }
-        return new ProjectCatalog(files, variables, ProjectCatalog.Options.DEFAULT);
+        return new ProjectCatalog(
+                files,
+                folder == null ? FunctionFolder.NONE : FunctionFolder.of(folder),
+                variables,
+                ProjectCatalog.Options.DEFAULT);
     }
 
     private List<Path> list() {

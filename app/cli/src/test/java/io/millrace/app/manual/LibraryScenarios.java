@@ -3,12 +3,12 @@ package io.millrace.app.manual;
 import static io.millrace.app.manual.ScenarioRun.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.app.PythonProject;
 import io.millrace.testkit.ManualExample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
-import org.apache.flink.table.functions.ScalarFunction;
 
 /** The examples that need a jar in {@code lib/}. */
 final class LibraryScenarios {
@@ -16,31 +16,41 @@ final class LibraryScenarios {
 
     private LibraryScenarios() {}
 
-    static void function(ScenarioRun run) throws Exception {
-        String source = run.page().blocks().stream()
-                .filter(block -> block.language().equals("java"))
-                .findFirst()
-                .orElseThrow()
-                .text();
-        Files.writeString(Path.of("ParseAgent.java"), source);
-        String jdk = System.getProperty("java.home") + "/bin/";
-        Path flink = Path.of(ScalarFunction.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
-
-        run.shell(run.next().replace("javac ", jdk + "javac ").replace("$MILLRACE_LIB/*", flink.toString()));
-        run.shell(run.next());
-        run.shell(run.next().replace("jar cf", jdk + "jar cf"));
-        String broker = run.session().place().broker();
-        ManualExample view = run.next().replace("${BROKER}", broker);
-        Files.writeString(Path.of("browsers.sql"), view.text());
+    static void javaFunctions(ScenarioRun run) throws Exception {
+        saveSources(run, "java");
+        run.deploy("browsers", run.next());
         Files.writeString(Path.of("tests/browsers.sql"), run.next().text());
+        ManualExample test = run.next();
+        run.deploy("parcels", run.next());
+        Files.writeString(Path.of("tests/parcels.sql"), run.next().text());
 
-        assertThat(run.shell(run.next()).lines())
+        assertThat(run.shell(test).lines())
                 .anyMatch(line ->
-                        line.contains("tests/browsers.sql") && run.page().text().contains(line));
+                        line.contains("tests/browsers.sql") && run.page().text().contains(line))
+                .anyMatch(line -> line.matches("ok +tests/parcels.sql.*"));
+    }
+
+    /** The environment inherits its packages, so pip needs no index. */
+    static void pythonFunctions(ScenarioRun run) throws Exception {
+        run.shell(
+                run.next().replace("python3 -m venv", PythonProject.interpreter() + " -m venv --system-site-packages"));
+        run.shell(run.next().replace("pip install", "pip install --no-index --disable-pip-version-check"));
+        saveSources(run, "python");
+        run.project().write("reviews.sql", run.next().text(), false);
+        run.deploy("initials", run.next());
+        Files.writeString(Path.of("tests/reviews.sql"), run.next().text());
+
+        assertThat(run.shell(run.next())).containsPattern("ok +tests/reviews.sql");
+        assertThat(run.psql("SELECT initials('green tea'), stars('3/5')")).containsExactly("gt|3");
+    }
+
+    /** The first line of each block names its file. */
+    private static void saveSources(ScenarioRun run, String language) throws IOException {
+        for (Page.Block block : run.page().blocks()) {
+            if (block.language().equals(language)) {
+                run.project().write(block.firstLine().replaceFirst("\\S+ ", ""), block.text(), false);
+            }
+        }
     }
 
     static void kafkaConnect(ScenarioRun run) throws Exception {

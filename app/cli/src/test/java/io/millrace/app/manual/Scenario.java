@@ -28,7 +28,8 @@ record Scenario(String page, Body body) {
             new Scenario("docs/reference/connectors/webhook.md", ConnectorScenarios::webhook),
             new Scenario("docs/reference/connectors/files.md", ConnectorScenarios::bucket),
             new Scenario("docs/reference/connectors/iceberg.md", ConnectorScenarios::iceberg),
-            new Scenario("docs/guides/java-functions.md", LibraryScenarios::function),
+            new Scenario("docs/guides/java-functions.md", LibraryScenarios::javaFunctions),
+            new Scenario("docs/guides/python-functions.md", LibraryScenarios::pythonFunctions),
             new Scenario("docs/guides/changes.md", RewindScenario::run),
             new Scenario("docs/reference/connectors/kafka-connect.md", LibraryScenarios::kafkaConnect));
 

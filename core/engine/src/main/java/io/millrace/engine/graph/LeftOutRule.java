@@ -7,6 +7,7 @@ import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.Join;
 import io.millrace.plan.OverAggregate;
 import io.millrace.plan.PlanNode;
+import io.millrace.plan.PythonCall;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
@@ -77,6 +78,8 @@ public sealed interface LeftOutRule {
             return sound.input(node, 0).isInsertOnly() && sound.input(node, 1).isInsertOnly()
                     ? null
                     : new ByRetraction();
+        } else if (PythonCall.of(node).isPresent()) {
+            return sound.input(node, 0).isInsertOnly() ? null : new ByRetraction();
         } else if (node instanceof ChangelogNormalize normalize) {
             return ByKey.of(node.outputType(), normalize.uniqueKeys());
         } else if (node instanceof TableSourceScan scan && operator.name().equals("WatermarkAssigner")) {

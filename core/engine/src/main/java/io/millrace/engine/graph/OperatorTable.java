@@ -33,6 +33,7 @@ import io.millrace.operators.lateral.CorrelateOperator;
 import io.millrace.operators.lateral.LookupJoinOperator;
 import io.millrace.operators.lateral.LookupSource;
 import io.millrace.operators.lateral.MaterializedLookupJoinOperator;
+import io.millrace.operators.lateral.PythonOperator;
 import io.millrace.operators.lateral.RetainedResultsOperator;
 import io.millrace.operators.match.MatchOperator;
 import io.millrace.operators.over.OverAggregateOperator;
@@ -78,6 +79,7 @@ import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.ProcessTableFunction;
+import io.millrace.plan.PythonCall;
 import io.millrace.plan.Rank;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.RowOrdinals;
@@ -245,6 +247,8 @@ final class OperatorTable {
                     calc, input(calc, 0), !sound.input(calc, 0).updateBefore(), expressions);
         } else if (node instanceof Correlate correlate) {
             return CorrelateOperator.factory(correlate, input(correlate, 0), expressions);
+        } else if (PythonCall.of(node).isPresent()) {
+            return PythonOperator.factory(node, input(node, 0), expressions);
         } else if (node instanceof AsyncCorrelate correlate) {
             return AsyncCorrelateOperator.factory(correlate, input(correlate, 0), expressions);
         } else if (node instanceof AsyncCalc calc) {

@@ -4,6 +4,7 @@ import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.FunctionIdentifier.CatalogFunction;
 import io.millrace.plan.expression.FunctionIdentifier.InlineFunction;
 import io.millrace.plan.expression.FunctionIdentifier.SystemFunction;
+import io.millrace.python.PythonFunction;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +14,17 @@ import org.jspecify.annotations.Nullable;
  * @param classLoader finds the classes, and all that users brought along
  * @param classNames binary name of the class by name of the function: {@code `catalog`.`database`.`name`} of a function of
  *     a catalog, the name alone of a system function; names in lower case, as Flink registers them
+ * @param python the functions in Python, by name
  */
-public record FunctionClasses(ClassLoader classLoader, Map<String, String> classNames) {
+public record FunctionClasses(
+        ClassLoader classLoader, Map<String, String> classNames, Map<String, PythonFunction> python) {
     public FunctionClasses {
         classNames = Map.copyOf(classNames);
+        python = Map.copyOf(python);
+    }
+
+    public FunctionClasses(ClassLoader classLoader, Map<String, String> classNames) {
+        this(classLoader, classNames, Map.of());
     }
 
     /** For plans that name every class themselves. */

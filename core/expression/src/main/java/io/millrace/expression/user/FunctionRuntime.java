@@ -2,6 +2,7 @@ package io.millrace.expression.user;
 
 import io.millrace.data.NotNativeException;
 import io.millrace.plan.expression.FunctionIdentifier;
+import io.millrace.python.PythonFunction;
 import java.util.Map;
 import org.apache.flink.api.common.functions.WithConfigurationOpenContext;
 import org.apache.flink.configuration.Configuration;
@@ -50,13 +51,26 @@ public final class FunctionRuntime {
     public Class<?> classOf(FunctionIdentifier function) {
         String className = classes.className(function);
         if (className == null) {
-            throw refuse(function, "its class is not known");
+            throw refuse(
+                    function,
+                    function instanceof FunctionIdentifier.Python
+                            ? "Python cannot be called in this clause; call it in a subquery"
+                            : "its class is not known");
         }
         try {
             return Class.forName(className, true, classes.classLoader());
         } catch (ClassNotFoundException | LinkageError e) {
             throw refuse(function, "class " + className + " is not found");
         }
+    }
+
+    /** @throws NotNativeException if the script lacks its code */
+    public PythonFunction python(FunctionIdentifier function) {
+        PythonFunction found = classes.python().get(function.displayName());
+        if (found == null) {
+            throw refuse(function, "its Python code is not known");
+        }
+        return found;
     }
 
     private static NotNativeException refuse(FunctionIdentifier function, String why) {

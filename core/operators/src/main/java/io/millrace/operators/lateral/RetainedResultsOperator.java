@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class RetainedResultsOperator implements Spillable {
     private static final int VERSION = 1;
 
+    /** The result of a row that a Python function has failed for: one output row without bytes, which no encoded row is. */
+    private static final byte[] REJECTED = rejected();
+
     private final Operator call;
     private final int[] keyColumns;
     private final WholeRowHashes hashes;
@@ -63,6 +66,12 @@ public final class RetainedResultsOperator implements Spillable {
         this.keys = new KeyTable(keyTypes);
         this.ttl = new TimeToLive(ttlMillis);
         this.pending = new BatchBuilder(inputType);
+    }
+
+    private static byte[] rejected() {
+        RecordWriter record = new RecordWriter();
+        record.writeBytes(new byte[0]);
+        return record.finish();
     }
 
     /** @param calls makes operators without state */
@@ -115,6 +124,9 @@ public final class RetainedResultsOperator implements Spillable {
                 results.add(slots[row], ofRows[row]);
             } else if (results.size(slots[row]) > 0) {
                 ofRows[row] = results.removeOldest(slots[row]);
+                if (call instanceof PythonOperator python && Arrays.equals(ofRows[row], REJECTED)) {
+                    python.reject(batch, row, "A Python function failed when this row was added");
+                }
             }
         }
         IntStream.of(slots).filter(slot -> results.size(slot) == 0).distinct().forEach(slot -> {
@@ -157,7 +169,8 @@ public final class RetainedResultsOperator implements Spillable {
         call.process(0, batch.gather(rows, rows.length), collector);
         call.advanceTime(Objects.requireNonNull(context).watermark(), collector);
         for (int i = 0; i < rows.length; i++) {
-            ofRows[rows[i]] = records[i].finish();
+            ofRows[rows[i]] =
+                    call instanceof PythonOperator python && python.hasRejected(i) ? REJECTED : records[i].finish();
         }
         return ofRows;
     }
@@ -166,6 +179,9 @@ public final class RetainedResultsOperator implements Spillable {
         List<RecordReader> rows = new ArrayList<>();
         RecordWriter kinds = new RecordWriter();
         for (int row = 0; row < ofRows.length; row++) {
+            if (Arrays.equals(ofRows[row], REJECTED)) {
+                continue;
+            }
             for (RecordReader in = new RecordReader(ofRows[row]); in.position() < ofRows[row].length; ) {
                 rows.add(new RecordReader(in.readBytes()));
                 kinds.writeByte(batch.rowKind(row));

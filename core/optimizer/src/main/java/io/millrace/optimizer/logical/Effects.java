@@ -6,6 +6,7 @@ import static io.millrace.optimizer.logical.Scalars.operand;
 import static io.millrace.optimizer.logical.Scalars.operator;
 import static io.millrace.optimizer.logical.Scalars.sizeOf;
 
+import io.millrace.plan.PythonCall;
 import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
@@ -55,7 +56,7 @@ public final class Effects {
     }
 
     public boolean isAsync(FunctionIdentifier function) {
-        return asynchronous.contains(function);
+        return function instanceof FunctionIdentifier.Python || asynchronous.contains(function);
     }
 
     public boolean hasAsyncCall(Expression expression) {
@@ -64,11 +65,18 @@ public final class Effects {
 
     /** Whether two evaluations in one epoch can differ. The clock stands still within an epoch. */
     public boolean isVolatile(Expression expression) {
-        return hasCall(
-                expression,
-                call -> VOLATILE.contains(operator(call))
-                        || nondeterministic.contains(call.function())
-                        || isAsync(call.function()));
+        return hasCall(expression, this::isVolatileCall);
+    }
+
+    /** The result of a Python function stays with its row, so one call for each row can replace several. */
+    public boolean isVolatileApartFromPython(Expression expression) {
+        return hasCall(expression, call -> isVolatileCall(call) && !PythonCall.isPython(call));
+    }
+
+    private boolean isVolatileCall(Call call) {
+        return VOLATILE.contains(operator(call))
+                || nondeterministic.contains(call.function())
+                || isAsync(call.function());
     }
 
     /** Whether its value depends only on the row. */

@@ -35,7 +35,7 @@ public final class JoinKeys {
 
     /** A scalar subquery with several rows is an error only for the rows that are joined with it. */
     static boolean canPrecompute(Expression key, PlanningContext context) {
-        return !context.effects().isVolatile(key)
+        return !context.effects().isVolatileApartFromPython(key)
                 && !Effects.readsClock(key)
                 && !hasCall(key, call -> call.calls("ONLY_VALUE"));
     }

@@ -3,7 +3,6 @@ package io.millrace.optimizer.physical;
 import static io.millrace.optimizer.logical.Lists.append;
 import static io.millrace.optimizer.logical.Lists.concat;
 import static io.millrace.optimizer.logical.Lists.map;
-import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Lists.range;
 import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.optimizer.logical.Scalars.TRUE;
@@ -11,7 +10,6 @@ import static io.millrace.optimizer.logical.Scalars.and;
 import static io.millrace.optimizer.logical.Scalars.bigint;
 import static io.millrace.optimizer.logical.Scalars.check;
 import static io.millrace.optimizer.logical.Scalars.conjuncts;
-import static io.millrace.optimizer.logical.Scalars.mapChildren;
 import static io.millrace.optimizer.logical.Scalars.references;
 import static io.millrace.optimizer.logical.Scalars.substitute;
 
@@ -21,7 +19,6 @@ import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.Calc;
-import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.ExpressionText;
 import io.millrace.plan.expression.InputReference;
@@ -74,10 +71,9 @@ final class Calcs {
     }
 
     RowStream project(RowStream given, List<Assignment> assignments) {
-        List<Assignment> calls = new ArrayList<>();
-        List<Assignment> computed = assignments.isEmpty()
-                ? List.of(placeholder())
-                : map(assignments, each -> each.rewrite(value -> extractAsync(value, calls)));
+        CallExtraction calls = new CallExtraction(context);
+        List<Assignment> computed =
+                assignments.isEmpty() ? List.of(placeholder()) : map(assignments, each -> each.rewrite(calls::extract));
         RowStream input = withAsync(given, calls);
         List<Expression> projection = map(computed, each -> TimeAttributes.bind(each.value(), input.columns()));
         return calc(
@@ -93,8 +89,8 @@ final class Calcs {
         if (effects.hasAsyncCall(condition)) {
             RowStream rows = input;
             for (Expression part : parts) {
-                List<Assignment> calls = new ArrayList<>();
-                Expression rest = extractAsync(part, calls);
+                CallExtraction calls = new CallExtraction(context);
+                Expression rest = calls.extract(part);
                 rows = filter(withAsync(rows, calls), rest);
             }
             return select(rows, input.columns(), input.columns());
@@ -191,24 +187,13 @@ final class Calcs {
         return parts.isEmpty() ? null : and(parts);
     }
 
-    /** Replaces each asynchronous call by a new column, the innermost first. */
-    Expression extractAsync(Expression expression, List<Assignment> calls) {
-        Expression rest = mapChildren(expression, child -> extractAsync(child, calls));
-        if (!(rest instanceof Call call && effects.isAsync(call.function()))) {
-            return rest;
-        }
-        if (calls.stream().noneMatch(known -> known.value().equals(call))) {
-            calls.add(context.assign("$call", call));
-        }
-        return matching(calls, known -> known.value().equals(call))
-                .get(0)
-                .column()
-                .reference();
-    }
-
-    RowStream withAsync(RowStream given, List<Assignment> calls) {
+    RowStream withAsync(RowStream given, CallExtraction calls) {
         RowStream rows = given;
-        for (Assignment call : calls) {
+        for (Assignment call : calls.steps()) {
+            if (!effects.hasAsyncCall(call.value())) {
+                rows = extend(rows, List.of(call));
+                continue;
+            }
             List<Column> before = rows.columns();
             List<Column> columns = append(before, call.column());
             List<Expression> projection = map(

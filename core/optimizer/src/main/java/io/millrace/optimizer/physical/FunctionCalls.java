@@ -25,6 +25,7 @@ import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.CorrelationVariable;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
+import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.spec.Ability;
@@ -79,8 +80,10 @@ final class FunctionCalls {
 
     private RowStream routine(
             TableFunctionNode node, TableFunctionNode.Routine routine, RowStream given, boolean isLocal) {
-        List<Assignment> calls = new ArrayList<>();
-        List<Expression> arguments = map(node.arguments(), value -> lowering.calcs.extractAsync(value, calls));
+        CallExtraction calls = new CallExtraction(lowering.context);
+        List<Expression> arguments = map(
+                node.arguments(),
+                routine.function() instanceof FunctionIdentifier.Python ? calls::argument : calls::extract);
         RowStream input = lowering.calcs.withAsync(given, calls);
         Call call = (Call)
                 TimeAttributes.bind(new Call(routine.function(), arguments, routine.resultType()), input.columns());

@@ -89,7 +89,7 @@ final class Joins {
         if (lowering.context.effects().hasAsyncCall(sides.condition)) {
             throw new PlanningException(
                     PlanningException.Clause.JOIN,
-                    "The condition of this join cannot call an asynchronous function",
+                    "The condition of this join cannot call an asynchronous function or one in Python",
                     "Call it in the SELECT list of one input, or in WHERE.");
         }
         return lowering.drafts

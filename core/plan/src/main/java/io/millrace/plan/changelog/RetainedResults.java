@@ -7,6 +7,7 @@ import io.millrace.plan.Exchange;
 import io.millrace.plan.LookupJoin;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
+import io.millrace.plan.PythonCall;
 import io.millrace.plan.Sink;
 import io.millrace.plan.spec.JoinType;
 import java.util.List;
@@ -36,7 +37,9 @@ public final class RetainedResults {
                 && join.requireUpsertMaterialize()
                 && input.updateBefore()
                 && !upsertKey(plan, call).isEmpty();
-        return !input.isInsertOnly() && !isKeptByFlinksPlan && (input.updateBefore() || !isOnlyUpserted(plan, call));
+        return !input.isInsertOnly()
+                && !isKeptByFlinksPlan
+                && (input.updateBefore() || PythonCall.of(call).isPresent() || !isOnlyUpserted(plan, call));
     }
 
     /** Whether each input row gives one row of a sink, which replaces and deletes it by its key alone. */

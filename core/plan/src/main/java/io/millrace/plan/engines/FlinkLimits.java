@@ -10,6 +10,7 @@ import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.ProcessTableFunction;
+import io.millrace.plan.PythonCall;
 import io.millrace.plan.Rank;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.Sink;
@@ -53,6 +54,11 @@ public final class FlinkLimits {
             return List.of("Flink has no WITH RECURSIVE");
         }
         List<String> limits = new ArrayList<>();
+        plan.nodes().stream()
+                .flatMap(node -> PythonCall.of(node).stream())
+                .map(call -> "Flink's operators cannot call the Python function " + call.name())
+                .distinct()
+                .forEach(limits::add);
         plan.nodes().stream()
                 .filter(node -> followsWatermarks(node)
                         && plan.upstream(node).stream().anyMatch(FlinkLimits::isSourceWatermark))

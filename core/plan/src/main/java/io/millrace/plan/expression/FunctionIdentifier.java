@@ -55,6 +55,14 @@ public sealed interface FunctionIdentifier {
         }
     }
 
+    /** A function in Python. The script that has the plan has its code under this name. */
+    record Python(String name) implements FunctionIdentifier {
+        @Override
+        public String displayName() {
+            return name;
+        }
+    }
+
     /**
      * A function used inline from the Table API; made anew from its class, which has a default constructor and no
      * state.

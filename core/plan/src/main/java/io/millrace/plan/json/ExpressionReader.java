@@ -65,6 +65,9 @@ final class ExpressionReader {
         if (json.has("internalName")) {
             return builtIn(json.get("internalName"), syntax(json));
         }
+        if (json.has("pythonName")) {
+            return new FunctionIdentifier.Python(json.get("pythonName").text());
+        }
         if (json.has("catalogName")) {
             return new FunctionIdentifier.CatalogFunction(Identifiers.parse(json.get("catalogName")), className);
         }

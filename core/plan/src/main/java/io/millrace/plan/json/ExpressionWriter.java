@@ -99,6 +99,8 @@ public final class ExpressionWriter {
                     : json.put("internalName", "$" + it.name() + "$" + it.version());
         } else if (function instanceof FunctionIdentifier.CatalogFunction it) {
             return json.put("catalogName", it.identifier()).put("class", it.className());
+        } else if (function instanceof FunctionIdentifier.Python it) {
+            return json.put("pythonName", it.name());
         }
         return json.put(
                 function instanceof FunctionIdentifier.SystemFunction ? "systemName" : "class", function.displayName());

@@ -3,6 +3,7 @@ package io.millrace.planner.catalog;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.ReadDefinitions;
+import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.names.Directive;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.text.Definitions;
@@ -32,6 +33,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProjectCatalog {
     private final List<ProjectFile> files;
+    private final FunctionFolder functions;
+    private final List<ProjectFile> pythonFiles = new ArrayList<>();
     private final Map<String, String> variables;
     private final Options options;
     private final ProjectNames names;
@@ -87,16 +91,26 @@ public final class ProjectCatalog {
     public record StoredVersion(String pipeline, boolean isCurrent, String file, Set<String> tables, String sql) {}
 
     public ProjectCatalog(List<ProjectFile> files, Map<String, String> variables, Options options) {
-        this(files, variables, options, Map.of());
+        this(files, FunctionFolder.NONE, variables, options);
+    }
+
+    public ProjectCatalog(
+            List<ProjectFile> files, FunctionFolder functions, Map<String, String> variables, Options options) {
+        this(files, functions, variables, options, Map.of());
     }
 
     private ProjectCatalog(
-            List<ProjectFile> files, Map<String, String> variables, Options options, Map<String, Set<String>> inlined) {
+            List<ProjectFile> files,
+            FunctionFolder functions,
+            Map<String, String> variables,
+            Options options,
+            Map<String, Set<String>> inlined) {
         this.inlined = Map.copyOf(inlined);
         this.names = ProjectNames.of(
                 files.stream().map(file -> file.asWritten().statements()).toList());
-        this.files =
-                files.stream().map(file -> file.asWritten().resolvedBy(names)).toList();
+        this.files = files.stream()
+                .map(file -> file.asWritten().resolvedBy(names, functions))
+                .toList();
         this.variables = Map.copyOf(variables);
         this.options = options;
         for (ProjectFile file : this.files) {
@@ -104,6 +118,11 @@ public final class ProjectCatalog {
                 definitions.add(file.script(), isInUse(file), options.runs(file));
             }
         }
+        this.functions = functions;
+        functions.declarations().forEach((path, script) -> {
+            pythonFiles.add(ProjectFile.of(path, script));
+            definitions.add(script, true);
+        });
         this.pipelines = PipelineLayout.of(this.files, definitions, options);
         for (Pipeline pipeline : pipelines) {
             byName.putIfAbsent(pipeline.name(), pipeline);
@@ -131,7 +150,7 @@ public final class ProjectCatalog {
                     "Name a folder with SQL files.",
                     e);
         }
-        return new ProjectCatalog(files, variables, options);
+        return new ProjectCatalog(files, FunctionFolder.of(folder), variables, options);
     }
 
     private boolean isInUse(ProjectFile file) {
@@ -233,20 +252,24 @@ public final class ProjectCatalog {
         all.removeIf(other -> other.path().equals(file.path()));
         all.add(file);
         all.sort(Comparator.comparing(ProjectFile::path));
-        return new ProjectCatalog(all, variables, options, inlined);
+        return new ProjectCatalog(all, functions, variables, options, inlined);
     }
 
     /** The same project as if these plain views were materialized. */
     public ProjectCatalog withMaterialized(Set<String> views) {
         return new ProjectCatalog(
-                files.stream().map(file -> file.withMaterialized(views)).toList(), variables, options, inlined);
+                files.stream().map(file -> file.withMaterialized(views)).toList(),
+                functions,
+                variables,
+                options,
+                inlined);
     }
 
     /** The same project with a pipeline that uses these maintained tables as plain views. Those that cannot be views are still read. */
     public ProjectCatalog withInlined(String pipeline, Set<String> tables) {
         Map<String, Set<String>> all = new HashMap<>(inlined);
         all.put(pipeline, Set.copyOf(tables));
-        return new ProjectCatalog(files, variables, options, all);
+        return new ProjectCatalog(files, functions, variables, options, all);
     }
 
     /**
@@ -276,7 +299,7 @@ public final class ProjectCatalog {
     }
 
     public ProjectFile fileOf(Definition definition) {
-        return files.stream()
+        return Stream.concat(files.stream(), pythonFiles.stream())
                 .filter(each -> each.source().equals(definition.file()))
                 .findFirst()
                 .orElseThrow();
@@ -373,7 +396,7 @@ public final class ProjectCatalog {
         }
         try {
             ScriptBuilder script = outline(pipeline);
-            script.statements().forEach(statement -> parts.addAll(List.of(statement.file(), statement.text())));
+            script.statements().forEach(statement -> parts.addAll(List.of(statement.file(), statement.fingerprint())));
             // A view that no statement uses is in the script only while the table that it reads is missing.
             script.unresolved().forEach(use -> parts.add(use.name()));
             script.upstream()

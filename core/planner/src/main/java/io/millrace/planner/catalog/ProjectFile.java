@@ -1,6 +1,7 @@
 package io.millrace.planner.catalog;
 
 import io.millrace.data.MillraceException;
+import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.names.Directive;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.text.FileSchema;
@@ -31,7 +32,7 @@ public final class ProjectFile {
 
     private volatile @Nullable FileSchema schema;
 
-    private record Resolved(ProjectNames names, ProjectFile file) {}
+    private record Resolved(ProjectNames names, FunctionFolder functions, ProjectFile file) {}
 
     private ProjectFile(
             String path,
@@ -78,27 +79,27 @@ public final class ProjectFile {
     }
 
     /** See {@link ProjectNames#resolve}. */
-    ProjectFile resolvedBy(ProjectNames names) {
+    ProjectFile resolvedBy(ProjectNames names, FunctionFolder functions) {
         Resolved last = resolved;
         if (script == null) {
             return this;
-        } else if (last != null && last.names.equals(names)) {
+        } else if (last != null && last.names.equals(names) && last.functions.equals(functions)) {
             return last.file;
         }
         ProjectFile file;
         try {
-            Script now = names.resolve(script);
+            Script now = functions.attachTo(names.resolve(script));
             file = now.equals(script) ? this : new ProjectFile(path, source, now, null, this);
             file = last != null && last.file.error == null && last.file.texts().equals(file.texts()) ? last.file : file;
         } catch (SqlError e) {
             file = new ProjectFile(path, source, null, e, this);
         }
-        resolved = new Resolved(names, file);
+        resolved = new Resolved(names, functions, file);
         return file;
     }
 
     private List<String> texts() {
-        return statements().stream().map(SqlStatement::text).toList();
+        return statements().stream().map(SqlStatement::fingerprint).toList();
     }
 
     /** The same with these plain views materialized. */

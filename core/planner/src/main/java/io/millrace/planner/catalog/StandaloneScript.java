@@ -1,6 +1,7 @@
 package io.millrace.planner.catalog;
 
 import io.millrace.data.MillraceException;
+import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
@@ -38,7 +39,8 @@ public final class StandaloneScript {
 
     private static PlannedScript plan(Script script, Function<Script, PlannedScript> planner, boolean hasWatermarks) {
         SqlError alone = null;
-        if (outline(script, new Definitions()).unresolved().isEmpty()) {
+        if (outline(script, new Definitions()).unresolved().isEmpty()
+                && script.statements().stream().noneMatch(SqlStatement::isPythonFunction)) {
             try {
                 return planner.apply(script);
             } catch (SqlError e) {
@@ -108,7 +110,7 @@ public final class StandaloneScript {
                             Stream.concat(statements.stream(), directives.stream())
                                     .toList())));
         }
-        return new ProjectCatalog(files, script.variables(), ProjectCatalog.Options.DEFAULT);
+        return new ProjectCatalog(files, FunctionFolder.of(folder), script.variables(), ProjectCatalog.Options.DEFAULT);
     }
 
     private static ScriptBuilder outline(Script script, Definitions definitions) {

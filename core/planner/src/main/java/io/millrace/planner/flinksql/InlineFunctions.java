@@ -30,10 +30,11 @@ public final class InlineFunctions {
         this.flink = flink;
     }
 
-    /** Whether a statement is a {@code CREATE FUNCTION} with parameters, which a function in Java does not declare. */
+    /** Whether a statement is a {@code CREATE FUNCTION} in SQL: one with parameters that is not in Python. */
     public static boolean isDefinition(SqlStatement statement) {
         List<SqlToken> tokens = statement.tokens();
         return statement.kind() == StatementKind.CREATE_FUNCTION
+                && !statement.isPythonFunction()
                 && open(statement) < tokens.size()
                 && tokens.get(open(statement)).isSymbol("(");
     }
@@ -44,7 +45,7 @@ public final class InlineFunctions {
         return split(tokens.subList(open + 1, close(tokens, open)), true).size();
     }
 
-    private static int open(SqlStatement definition) {
+    public static int open(SqlStatement definition) {
         return definition
                 .definedPath()
                 .map(path -> definition.tokens().indexOf(path.last()) + 1)
@@ -211,7 +212,7 @@ public final class InlineFunctions {
         return "CAST(" + expression + " AS " + type.asSerializableString() + ")";
     }
 
-    private static String text(SqlStatement statement, List<SqlToken> tokens) {
+    public static String text(SqlStatement statement, List<SqlToken> tokens) {
         return statement
                 .source()
                 .text()
@@ -219,7 +220,7 @@ public final class InlineFunctions {
     }
 
     /** The index of the parenthesis that closes one; the number of tokens if none does. */
-    private static int close(List<SqlToken> tokens, int open) {
+    public static int close(List<SqlToken> tokens, int open) {
         int depth = 0;
         for (int at = open; at < tokens.size(); at++) {
             depth += tokens.get(at).isSymbol("(") ? 1 : tokens.get(at).isSymbol(")") ? -1 : 0;
@@ -231,7 +232,7 @@ public final class InlineFunctions {
     }
 
     /** At the commas outside of brackets, which in a type include the angle brackets. */
-    private static List<List<SqlToken>> split(List<SqlToken> list, boolean hasTypes) {
+    public static List<List<SqlToken>> split(List<SqlToken> list, boolean hasTypes) {
         List<List<SqlToken>> parts = new ArrayList<>();
         int depth = 0;
         int start = 0;

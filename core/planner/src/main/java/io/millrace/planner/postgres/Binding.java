@@ -1,6 +1,7 @@
 package io.millrace.planner.postgres;
 
 import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.optimizer.logical.Scalars.anyNullable;
 import static io.millrace.optimizer.logical.Scalars.children;
 import static io.millrace.optimizer.logical.Scalars.isComparison;
@@ -29,6 +30,7 @@ import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Operators;
+import io.millrace.planner.postgres.value.Overload;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +47,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
 
@@ -119,9 +122,23 @@ final class Binding {
 
     Call javaCall(String name, List<Value> arguments) {
         return catalog.javaFunction(name)
-                .flatMap(function -> function.call(
-                        map(arguments, each -> casts.resolved(each).expression())))
+                .flatMap(function -> function.call(function.parameters()
+                        .map(types -> converted(name, types, arguments))
+                        .orElseGet(() ->
+                                map(arguments, each -> casts.resolved(each).expression()))))
                 .orElseThrow(() -> Functions.noSuchForm(name, arguments, List.of()));
+    }
+
+    /** The arguments of a call, converted implicitly to the types of the parameters. */
+    List<Expression> converted(String function, List<LogicalType> parameters, List<Value> arguments) {
+        List<Type> types = parameters.stream().map(Type::of).toList();
+        if (types.size() != arguments.size()
+                || IntStream.range(0, types.size())
+                        .anyMatch(i -> !arguments.get(i).type().convertsTo(types.get(i)))) {
+            throw Functions.noSuchForm(
+                    function, arguments, List.of(new Overload(function, types, (unused, values) -> values.get(0))));
+        }
+        return zip(arguments, types, (value, type) -> casts.exactly(value, type).expression());
     }
 
     /** @param arguments of the types of the parameters */

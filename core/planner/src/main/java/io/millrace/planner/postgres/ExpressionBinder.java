@@ -21,7 +21,6 @@ import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Operators;
-import io.millrace.planner.postgres.value.Overload;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
@@ -362,7 +361,7 @@ final class ExpressionBinder {
                 name,
                 rows().arguments(name, inline == null && kind == null ? SpecialArguments.of(call) : call.arguments()));
         if (inline != null) {
-            return inlined(inline, arguments);
+            return binding.inline(inline, binding.converted(inline.name(), inline.parameters(), arguments));
         } else if (kind != null) {
             if (kind != FunctionKind.SCALAR && kind != FunctionKind.ASYNC_SCALAR) {
                 throw TableFunctions.isInJava(binding.catalog, name)
@@ -400,20 +399,6 @@ final class ExpressionBinder {
                             Binder.functionNames(),
                             "The manual lists the functions in docs/reference/postgres.md."));
         }
-    }
-
-    private Value inlined(InlineFunction function, List<Value> arguments) {
-        List<Type> types = function.parameters().stream().map(Type::of).toList();
-        if (types.size() != arguments.size()
-                || IntStream.range(0, types.size())
-                        .anyMatch(i -> !arguments.get(i).type().convertsTo(types.get(i)))) {
-            throw Functions.noSuchForm(
-                    function.name(),
-                    arguments,
-                    List.of(new Overload(function.name(), types, (unused, values) -> values.get(0))));
-        }
-        return binding.inline(function, zip(arguments, types, (value, type) -> casts.exactly(value, type)
-                .expression()));
     }
 
     /** The ids of the columns that an aggregate reads, also in its subqueries. None if no other query could own it. */

@@ -63,7 +63,8 @@ final class TableFunctions {
     static Block inJava(Binding binding, Source.Function source, String name, ExpressionBinder expressions) {
         Expr.Call call = source.call();
         if (source.hasOrdinality()) {
-            throw Invalid.unsupported("WITH ORDINALITY for a function in Java", "Return the position as a column.");
+            throw Invalid.unsupported(
+                    "WITH ORDINALITY for a function in Java or Python", "Return the position as a column.");
         } else if (!call.modifiers().equals(Expr.Modifiers.NONE)) {
             throw new Invalid(call.name() + " is not an aggregate function", null);
         }

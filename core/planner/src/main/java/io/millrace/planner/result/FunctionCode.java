@@ -1,5 +1,6 @@
 package io.millrace.planner.result;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlStatement;
@@ -15,12 +16,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies the code of the user-defined functions that a script calls.
  *
- * @param digests by the class of a function, of its code and all that it uses in the user's jars
+ * @param digests by the class of a function, of its code and all that it uses in the user's jars; for Python, by its name
  * @param isAssumed whether the state is from a release that recorded no digests, so that they are those of its first start since
+ * @param sources null if all code is in jars
  */
-public record FunctionCode(Map<String, String> digests, boolean isAssumed) {
+public record FunctionCode(
+        Map<String, String> digests,
+        boolean isAssumed,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FunctionSources sources) {
     public FunctionCode {
         digests = Collections.unmodifiableMap(new TreeMap<>(digests));
+    }
+
+    /**
+     * Null if there is no code.
+     *
+     * @param classes the digests of the Java functions
+     */
+    public static @Nullable FunctionCode of(Map<String, String> classes, FunctionSources sources) {
+        Map<String, String> digests = new TreeMap<>(classes);
+        sources.python().forEach((name, function) -> digests.put(name, function.fingerprint()));
+        boolean hasSources = !sources.equals(FunctionSources.NONE);
+        return digests.isEmpty() && !hasSources ? null : new FunctionCode(digests, false, hasSources ? sources : null);
     }
 
     /** The classes that both have, with different code. */
@@ -41,7 +58,9 @@ public record FunctionCode(Map<String, String> digests, boolean isAssumed) {
                 .nodes()
                 .forEach(node -> classes.addAll(node.findValuesAsText("class")));
         for (SqlStatement definition : script.statements()) {
-            if (definition.kind() == StatementKind.CREATE_FUNCTION && isNamedElsewhere(definition, script)) {
+            if (definition.kind() == StatementKind.CREATE_FUNCTION
+                    && !definition.isPythonFunction()
+                    && isNamedElsewhere(definition, script)) {
                 classes.addAll(definition.literalsAfter("AS"));
             }
         }

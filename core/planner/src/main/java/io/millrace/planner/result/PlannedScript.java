@@ -1,6 +1,7 @@
 package io.millrace.planner.result;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.millrace.base.CodeArchive;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.text.Script;
@@ -8,6 +9,7 @@ import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlWarning;
+import io.millrace.python.PythonFunction;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
@@ -15,7 +17,9 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param files the text of the inserts, to find the places that messages are about; empty for a query
  * @param sql all statements with the values of variables, without comments: what was asked for, however it is planned
  * @param warnings what the script's author should know, by file and position
- * @param code null if it calls no function in the user's jars, or an earlier release has stored it
+ * @param code null if it calls no function in the user's jars or source files, or an earlier release has stored it
  * @param revision the planner that has made it
  */
 public record PlannedScript(
@@ -102,6 +106,18 @@ public record PlannedScript(
                 planJson, configuration, tables, inserts, jars, functions, files, sql, warnings, newCode, revision);
     }
 
+    public FunctionSources functionSources() {
+        return code == null ? FunctionSources.NONE : Objects.requireNonNullElse(code.sources(), FunctionSources.NONE);
+    }
+
+    /** Identifies its {@link #functionSources}; empty without any. */
+    public String sourceDigests() {
+        return Stream.concat(
+                        functionSources().python().values().stream().map(PythonFunction::fingerprint),
+                        functionSources().java().values().stream().map(CodeArchive::digest))
+                .collect(Collectors.joining(" "));
+    }
+
     /** The classes of the functions that both scripts call, with different code. */
     public List<String> changedFunctions(PlannedScript other) {
         return FunctionCode.changed(code, other.code);
@@ -127,7 +143,7 @@ public record PlannedScript(
      * @throws MillraceException where a jar's path makes no URL
      */
     public ClassLoader classLoader(ClassLoader parent) {
-        return classLoader(jars, parent);
+        return functionSources().classLoader(jars, parent);
     }
 
     public static ClassLoader classLoader(List<String> jars, ClassLoader parent) {

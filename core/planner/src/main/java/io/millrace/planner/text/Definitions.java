@@ -74,7 +74,8 @@ public final class Definitions {
         public boolean isSameAs(Definition other) {
             boolean isSame = statements.size() == other.statements.size();
             for (int i = 0; isSame && i < statements.size(); i++) {
-                isSame = SameText.of(statements.get(i), other.statements.get(i));
+                isSame = SameText.of(statements.get(i), other.statements.get(i))
+                        && digestOf(statements.get(i)).equals(digestOf(other.statements.get(i)));
             }
             return isSame;
         }
@@ -193,6 +194,10 @@ public final class Definitions {
                 .toList();
     }
 
+    private static Optional<String> digestOf(SqlStatement statement) {
+        return statement.sourceFiles().map(SourceFiles::digest);
+    }
+
     private static String unqualified(String name) {
         return name.substring(name.lastIndexOf('.') + 1);
     }
@@ -202,8 +207,9 @@ public final class Definitions {
         Map<Name, Mention> found = new LinkedHashMap<>();
         if (!types.isEmpty() && statement.dialect() == SqlDialect.POSTGRES) {
             for (SqlToken token : statement.tokens()) {
-                boolean isBody =
-                        statement.kind() == StatementKind.CREATE_FUNCTION && token.kind() == SqlToken.Kind.STRING;
+                boolean isBody = statement.kind() == StatementKind.CREATE_FUNCTION
+                        && token.kind() == SqlToken.Kind.STRING
+                        && !statement.isPythonFunction();
                 List<String> words = isBody
                         ? types.keySet().stream()
                                 .sorted()
@@ -247,8 +253,16 @@ public final class Definitions {
 
     /** All definitions of tables and views, in the order of their files. */
     public List<Definition> relations() {
+        return ofKind(StatementNames.Kind.RELATION);
+    }
+
+    public List<Definition> functions() {
+        return ofKind(StatementNames.Kind.FUNCTION);
+    }
+
+    private List<Definition> ofKind(StatementNames.Kind kind) {
         return byName.entrySet().stream()
-                .filter(entry -> entry.getKey().kind() == StatementNames.Kind.RELATION)
+                .filter(entry -> entry.getKey().kind() == kind)
                 .flatMap(entry -> entry.getValue().stream())
                 .toList();
     }

@@ -2,6 +2,7 @@ package io.millrace.planner.text;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Cuts SQL text into tokens, by the lexical rules of Flink SQL (Calcite's {@code JAVA} lexical policy): strings in
@@ -23,6 +24,8 @@ public final class SqlLexer {
             return start;
         }
     }
+
+    static final Pattern DOLLAR_QUOTE = Pattern.compile("\\$([A-Za-z_]\\w*)?\\$");
 
     private final String text;
     private final List<SqlToken> tokens = new ArrayList<>();
@@ -79,6 +82,13 @@ public final class SqlLexer {
                 add(SqlToken.Kind.STRING, endOfQuoted(c, "string"));
             } else if (c == '`') {
                 add(SqlToken.Kind.QUOTED_IDENTIFIER, endOfQuoted(c, "identifier"));
+            } else if (c == '$' && isAtFunctionBody()) {
+                String tag = text.substring(at, text.indexOf('$', at + 1) + 1);
+                int close = text.indexOf(tag, at + tag.length());
+                if (close < 0) {
+                    throw new UnclosedException("string", at);
+                }
+                add(SqlToken.Kind.STRING, close + tag.length());
             } else if (isWordPart(c)) {
                 add(SqlToken.Kind.WORD, endOfWord());
             } else {
@@ -88,6 +98,14 @@ public final class SqlLexer {
                 }
             }
         }
+    }
+
+    /** Only there does this dialect have dollar quotes: elsewhere, {@code $} is a letter. */
+    private boolean isAtFunctionBody() {
+        return !tokens.isEmpty()
+                && tokens.get(tokens.size() - 1).isWord("AS")
+                && DOLLAR_QUOTE.matcher(text).region(at, text.length()).lookingAt()
+                && StatementKind.of(tokens) == StatementKind.CREATE_FUNCTION;
     }
 
     private void add(SqlToken.Kind kind, int end) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class SqlStatement {
     private final List<SqlStatement> members;
     private final @Nullable SqlStatement original;
     private final @Nullable PlainTable plainTable;
+    private final @Nullable SourceFiles sourceFiles;
 
     /**
      * @param tokens the statement's tokens, at least one, without the semicolon that ends it
@@ -51,9 +53,14 @@ public final class SqlStatement {
         this.members = List.copyOf(members);
         this.original = null;
         this.plainTable = null;
+        this.sourceFiles = null;
     }
 
-    private SqlStatement(SqlStatement text, @Nullable SqlStatement original, @Nullable PlainTable plainTable) {
+    private SqlStatement(
+            SqlStatement text,
+            @Nullable SqlStatement original,
+            @Nullable PlainTable plainTable,
+            @Nullable SourceFiles sourceFiles) {
         this.kind = text.kind;
         this.dialect = text.dialect;
         this.source = text.source;
@@ -61,6 +68,7 @@ public final class SqlStatement {
         this.members = text.members;
         this.original = original;
         this.plainTable = plainTable;
+        this.sourceFiles = sourceFiles;
     }
 
     /** Present if this is only the header of a statement in PostgreSQL's dialect: that statement, which has the query. */
@@ -69,7 +77,7 @@ public final class SqlStatement {
     }
 
     public SqlStatement asHeaderOf(SqlStatement postgres) {
-        return new SqlStatement(this, postgres, null);
+        return new SqlStatement(this, postgres, null, null);
     }
 
     /** The statement that has the text of the query. */
@@ -83,7 +91,28 @@ public final class SqlStatement {
     }
 
     public SqlStatement declaring(Optional<PlainTable> table) {
-        return new SqlStatement(this, null, table.orElse(null));
+        return new SqlStatement(this, null, table.orElse(null), null);
+    }
+
+    /** The project's files that a {@code CREATE FUNCTION} uses. */
+    public Optional<SourceFiles> sourceFiles() {
+        return Optional.ofNullable(sourceFiles);
+    }
+
+    public SqlStatement using(SourceFiles files) {
+        return new SqlStatement(this, null, null, files);
+    }
+
+    /** Its {@link #text}, with the digest of its source files. */
+    public String fingerprint() {
+        return sourceFiles == null ? text() : text() + sourceFiles;
+    }
+
+    public boolean isPythonFunction() {
+        return kind == StatementKind.CREATE_FUNCTION
+                && IntStream.range(1, tokens.size())
+                        .anyMatch(at -> tokens.get(at - 1).isWord("LANGUAGE")
+                                && tokens.get(at).value().equalsIgnoreCase("python"));
     }
 
     public StatementKind kind() {

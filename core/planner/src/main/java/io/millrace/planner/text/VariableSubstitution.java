@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces {@code ${NAME}} and {@code ${NAME:-default}} in SQL text, so that one file runs against several brokers.
  * Inside a string or a quoted identifier the value's quotes are doubled, so a value cannot end the literal it stands
- * in; elsewhere the value is taken as SQL. Comments are left alone. A doubled dollar sign before the brace stands for
+ * in; elsewhere the value is taken as SQL. Comments and Python code in dollar quotes are left alone. A doubled dollar sign before the brace stands for
  * a dollar sign and the brace themselves. References to secrets stay as they are, see {@link Secrets}.
  */
 final class VariableSubstitution {
@@ -21,6 +21,8 @@ final class VariableSubstitution {
     /** The options of PostgreSQL's dialect, up to the equals sign after a key without quotes. */
     private static final Pattern BARE_KEY =
             Pattern.compile("(?i)\\bWITH\\s*\\((?:[^')-]++|'[^']*+'|--.*+|-)*+(?<==)\\z");
+
+    private static final Pattern PYTHON = Pattern.compile("(?i)\\bLANGUAGE\\s+['\"]?python\\b");
 
     private final SqlFile file;
     private final Map<String, String> variables;
@@ -46,10 +48,10 @@ final class VariableSubstitution {
         int at = 0;
         while (at < text.length()) {
             char c = text.charAt(at);
-            int commentEnd = quote == 0 ? endOfComment(text, at) : at;
-            if (commentEnd > at) {
-                out.append(text, at, commentEnd);
-                at = commentEnd;
+            int verbatimEnd = quote == 0 ? Math.max(endOfComment(text, at), endOfPython(text, at)) : at;
+            if (verbatimEnd > at) {
+                out.append(text, at, verbatimEnd);
+                at = verbatimEnd;
             } else if (text.startsWith("$${", at)) {
                 replace(at, at + 3, "${");
                 at += 3;
@@ -87,6 +89,22 @@ final class VariableSubstitution {
                     "A secret is allowed only in the value of an option",
                     "For example: 'password' = '${env:PASSWORD}'. Other values are given as ${NAME}, with --set NAME=VALUE.");
         }
+    }
+
+    private static int endOfPython(String text, int at) {
+        if (text.charAt(at) != '$') {
+            return at;
+        }
+        Matcher tag = SqlLexer.DOLLAR_QUOTE.matcher(text).region(at, text.length());
+        int close = tag.lookingAt() ? text.indexOf(tag.group(), tag.end()) : -1;
+        if (close < 0) {
+            return at;
+        }
+        int end = close + tag.group().length();
+        int next = text.indexOf(';', end);
+        String rest = text.substring(text.lastIndexOf(';', at) + 1, at) + " "
+                + text.substring(end, next < 0 ? text.length() : next);
+        return PYTHON.matcher(rest).find() ? end : at;
     }
 
     private static int endOfComment(String text, int at) {

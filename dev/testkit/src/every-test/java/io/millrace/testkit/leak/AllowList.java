@@ -37,8 +37,9 @@ final class AllowList {
             // WorkFolder holds this lock until the process ends, by design.
             allow(OPEN_FILE, ".*/millrace-work-\\d+/lock( \\(deleted\\))?"),
 
-            // Deleted at exit: the folder of the process, and libraries that unpack themselves.
-            allow(TEMPORARY_FILE, ".*/millrace-work-\\d+(/lock|/unpacked)?"),
+            // Deleted at exit: the folder of the process with the jars of its class loaders, and libraries that unpack
+            // themselves.
+            allow(TEMPORARY_FILE, ".*/millrace-work-\\d+(/lock|/unpacked|/functions-\\w+\\.jar)?"),
             allow(
                     TEMPORARY_FILE,
                     ".*/(flink-table-planner_.*\\.jar|(onnxruntime-java|native)\\d+|.*\\.(so|dylib|dll)(\\.lck)?)"),

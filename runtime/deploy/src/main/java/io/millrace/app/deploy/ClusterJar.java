@@ -19,6 +19,7 @@ import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.python.WorkerScripts;
 import java.io.IOException;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.Collection;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.factories.DecodingFormatFactory;
@@ -66,12 +68,9 @@ final class ClusterJar {
     static JobJar of(JobSpec spec, PipelineRuntime runtime, Collection<String> libraries) throws IOException {
         List<PlannedScript> scripts =
                 spec.pipelines().stream().map(JobSpec.Pipeline::script).toList();
-        JobJar jar = new JobJar(
-                        JobMain.class,
-                        Map.of(JobSpec.FILE, Json.mapper().writeValueAsString(spec)),
-                        scripts,
-                        runtime.userClasses(),
-                        libraries)
+        Map<String, String> files = new TreeMap<>(WorkerScripts.resources());
+        files.put(JobSpec.FILE, Json.mapper().writeValueAsString(spec));
+        JobJar jar = new JobJar(JobMain.class, files, scripts, runtime.userClasses(), libraries)
                 .withPackageOf(ExpressionCompiler.class)
                 .withPackageOf(Kernel.class)
                 .withPackageOf(Batch.class)

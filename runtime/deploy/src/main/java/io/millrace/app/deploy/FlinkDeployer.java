@@ -209,14 +209,15 @@ public final class FlinkDeployer {
 
     private static PlannedScript with(PlannedScript script, String plan, Map<String, String> configuration) {
         return new PlannedScript(
-                plan,
-                configuration,
-                script.tables(),
-                script.inserts(),
-                script.jars(),
-                script.functions(),
-                script.files(),
-                script.sql());
+                        plan,
+                        configuration,
+                        script.tables(),
+                        script.inserts(),
+                        script.jars(),
+                        script.functions(),
+                        script.files(),
+                        script.sql())
+                .withCode(script.code());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.millrace.app.check;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.tables.FileTables;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlFile;
@@ -97,10 +98,20 @@ public final class ClientWorkspace implements Workspace {
         }
     }
 
+    @Override
+    public FunctionFolder functions(Path project) {
+        if (!FunctionFolder.list(resolve(project)).isEmpty()) {
+            throw decline("functions run in the command's environment");
+        }
+        return FunctionFolder.NONE;
+    }
+
     private void admitStatement(SqlStatement statement) {
         if (statement.kind() == StatementKind.CREATE_CATALOG
                 || !statement.literalsAfter("JAR").isEmpty()) {
             throw decline("the project opens a catalog or a jar");
+        } else if (statement.isPythonFunction()) {
+            throw decline("functions run in the command's environment");
         }
     }
 

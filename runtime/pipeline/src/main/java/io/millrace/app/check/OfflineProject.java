@@ -20,6 +20,7 @@ import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.catalog.ProjectPlanner;
 import io.millrace.planner.catalog.StandaloneScript;
+import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.names.Directive;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -64,6 +65,7 @@ public final class OfflineProject {
     private final PipelineRuntime runtime;
     private final PlannerOptions options;
     private final ProjectCatalog.Options layout;
+    private final FunctionFolder functions;
     private final Placeholders placeholders;
     private final Map<String, String> variables;
     private final List<ProjectFile> files = new ArrayList<>();
@@ -119,6 +121,7 @@ public final class OfflineProject {
         this.variables = new HashMap<>(given);
         variables.putAll(placeholders.variables());
         readers.forEach((path, reader) -> files.add(ProjectFile.read(path, reader, variables)));
+        this.functions = workspace.functions(folder);
         workspace.admit(files, placeholders.options(variables));
     }
 
@@ -150,7 +153,7 @@ public final class OfflineProject {
     }
 
     public ProjectCatalog catalog() {
-        return new ProjectCatalog(files, variables, layout);
+        return new ProjectCatalog(files, functions, variables, layout);
     }
 
     /** For a command that connects to what the project names, where a placeholder will not do. */
@@ -271,7 +274,7 @@ public final class OfflineProject {
                             ? file
                             : ProjectFile.read(file.path(), () -> failed.without(file.source()), variables))
                     .toList();
-            catalog = new ProjectCatalog(remaining, variables, layout);
+            catalog = new ProjectCatalog(remaining, functions, variables, layout);
         }
     }
 
@@ -302,6 +305,7 @@ public final class OfflineProject {
         if (isThorough) {
             checkEditableTables(planner, planned);
             checkUnusedViews(catalog, planned);
+            checkFunctions(catalog, planned);
             catalog.files().stream()
                     .flatMap(file -> file.schema().stream())
                     .flatMap(schema -> schema.warnings().stream())
@@ -357,6 +361,18 @@ public final class OfflineProject {
                     var unused = TableCompiler.rules(schema, table.create(), checkServed(planner.editable(table)));
                 } catch (MillraceException e) {
                     addError(e, table.place().position());
+                }
+            }
+        }
+    }
+
+    private void checkFunctions(ProjectCatalog catalog, Set<SqlPosition> planned) {
+        for (Definitions.Definition function : catalog.definitions().functions()) {
+            if (function.isInUse() && !planned.contains(function.create().position())) {
+                try {
+                    Planner.checkSource(function, options);
+                } catch (MillraceException e) {
+                    addError(e, function.place().position());
                 }
             }
         }

@@ -1,6 +1,7 @@
 package io.millrace.app.check;
 
 import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.tables.FileTables;
 import io.millrace.planner.text.SqlFile;
 import java.nio.file.Path;
@@ -20,6 +21,10 @@ public interface Workspace {
     /** Reads a file, which keeps the given path as its name. */
     default SqlFile read(Path given) {
         return SqlFile.read(given);
+    }
+
+    default FunctionFolder functions(Path project) {
+        return FunctionFolder.of(project);
     }
 
     /** Returns what the planner uses in place of these. */

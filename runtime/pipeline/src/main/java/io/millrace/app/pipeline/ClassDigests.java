@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Hashes a class together with all that it can reach in some jars: the classes and resources that its constants name, and the providers of
@@ -31,11 +32,18 @@ final class ClassDigests {
     private static final Pattern TYPE_IN_DESCRIPTOR = Pattern.compile("L([^;<>():]+)[;<]");
 
     private final List<JarFile> jars;
+    private final List<JarFile> compiled;
     private final Map<String, Optional<String>> digests = new ConcurrentHashMap<>();
 
     /** @param jars in the order in which they are searched; the caller closes them */
     ClassDigests(List<JarFile> jars) {
-        this.jars = List.copyOf(jars);
+        this(jars, List.of());
+    }
+
+    /** @param compiled from source files. Only what their classes use in the others counts, since the bytes depend on the compiler */
+    ClassDigests(List<JarFile> jars, List<JarFile> compiled) {
+        this.jars = Stream.concat(jars.stream(), compiled.stream()).toList();
+        this.compiled = List.copyOf(compiled);
     }
 
     /** Empty if the class does not come from these jars. */
@@ -66,7 +74,9 @@ final class ClassDigests {
                 if (entry == null || entry.isDirectory() || isIgnored(name)) {
                     continue;
                 }
-                reached.merge(name, entry.getCrc(), Long::sum);
+                if (!compiled.contains(jar)) {
+                    reached.merge(name, entry.getCrc(), Long::sum);
+                }
                 namedBy(jar, entry).stream().filter(seen::add).forEach(open::add);
                 if (!name.startsWith(SERVICES)) {
                     break; // the first jar hides the others

@@ -35,7 +35,9 @@ public final class FunctionJars implements AutoCloseable {
 
     /** The plan of a script with the digests of its functions. */
     PlannedScript withCode(Script script, PlannedScript planned) {
-        return libraries.isEmpty() && planned.jars().isEmpty()
+        return libraries.isEmpty()
+                        && planned.jars().isEmpty()
+                        && planned.functionSources().java().isEmpty()
                 ? planned
                 : planned.withCode(code(planned, FunctionCode.classesCalledBy(script, planned)));
     }
@@ -64,16 +66,23 @@ public final class FunctionJars implements AutoCloseable {
                 .filter(url -> url.getProtocol().equals("file"))
                 .map(url -> Path.of(URI.create(url.toString())))
                 .toList());
+        List<JarFile> compiled = open(script.functionSources().jars());
         try {
-            ClassDigests all = own.isEmpty()
+            ClassDigests all = own.isEmpty() && compiled.isEmpty()
                     ? inLibraries
                     : new ClassDigests(
-                            Stream.concat(libraries.stream(), own.stream()).toList());
+                            Stream.concat(libraries.stream(), own.stream()).toList(), compiled);
             Map<String, String> digests = new HashMap<>();
             classes.forEach(name -> all.of(name).ifPresent(digest -> digests.put(name, digest)));
-            return digests.isEmpty() ? null : new FunctionCode(digests, false);
+            script.functionSources().java().forEach((name, archive) -> {
+                if (classes.contains(name)) {
+                    digests.merge(name, archive.digest(), String::concat);
+                }
+            });
+            return FunctionCode.of(digests, script.functionSources());
         } finally {
             closeAll(own);
+            closeAll(compiled);
         }
     }
 

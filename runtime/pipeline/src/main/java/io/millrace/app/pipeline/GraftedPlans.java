@@ -136,7 +136,7 @@ public final class GraftedPlans {
         try {
             PlannedScript script = stored.sql().equals(fresh.sql())
                     ? fresh
-                    : runtime.plan(Script.of("a stored version", InputDeclarations.sqlWithThoseOf(stored, stored)));
+                    : runtime.replan(stored, InputDeclarations.sqlWithThoseOf(stored, stored));
             return !hasEarlierNodes(script)
                             && PlanCorrections.between(stored, script).isEmpty()
                     ? script

@@ -13,6 +13,7 @@ import io.millrace.engine.run.Follower;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
+import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
 import java.io.IOException;
@@ -97,6 +98,11 @@ public final class PipelineRuntime implements AutoCloseable {
     /** Plans a script, or takes its plan from the cache. */
     public PlannedScript plan(Script script) {
         return functionJars.withCode(script, Planner.plan(script, plannerOptions));
+    }
+
+    /** Plans SQL that is made from that of a stored version, with the source code that the version has. */
+    public PlannedScript replan(PlannedScript version, String sql) {
+        return plan(FunctionFolder.of(version).attachTo(Script.of("a stored version", sql)));
     }
 
     public GraftedPlans grafts() {

@@ -129,14 +129,15 @@ public final class QueryScan implements Scannable.Scan {
             }
         }
         return new PlannedScript(
-                plan.toJson(),
-                query.configuration(),
-                query.tables(),
-                query.inserts(),
-                query.jars(),
-                query.functions(),
-                query.files(),
-                query.sql());
+                        plan.toJson(),
+                        query.configuration(),
+                        query.tables(),
+                        query.inserts(),
+                        query.jars(),
+                        query.functions(),
+                        query.files(),
+                        query.sql())
+                .withCode(query.code());
     }
 
     /** A table with a feed is read from the feed's topic, as a standby does. */

@@ -21,6 +21,7 @@ import io.millrace.plan.ModelPredict;
 import io.millrace.plan.MultiJoin;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
+import io.millrace.plan.PythonCall;
 import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
@@ -89,7 +90,7 @@ public record Repeatability(
             + "|ARRAY_AGG|JSON_(ARRAY|OBJECT)AGG.*|(ARG_?)(MIN|MAX)|(MIN|MAX)_BY");
 
     /** The properties by which a plan names a function that is not built in. */
-    private static final List<String> USER_FUNCTIONS = List.of("catalogName", "systemName", "class");
+    private static final List<String> USER_FUNCTIONS = List.of("catalogName", "systemName", "pythonName", "class");
 
     public static Repeatability of(PlannedScript script, String table, ClassLoader userClasses) {
         Plan plan = PlanReader.read(script.planJson(), script.classLoader(userClasses));
@@ -103,7 +104,8 @@ public record Repeatability(
                 sinks.stream().flatMap(sink -> plan.upstream(sink).stream()).toList();
         return new Repeatability(
                 nodes.stream()
-                        .filter(node -> EXTERNAL.contains(node.getClass()))
+                        .filter(node -> EXTERNAL.contains(node.getClass())
+                                && PythonCall.of(node).isEmpty())
                         .map(node -> "its " + name(node) + " gets answers from outside, which are not stored")
                         .findFirst()
                         .orElse(null),
@@ -121,7 +123,7 @@ public record Repeatability(
     }
 
     private static @Nullable String doubt(PlanNode node, JsonNode json) {
-        if (!RELATIONAL.contains(node.getClass())) {
+        if (!RELATIONAL.contains(node.getClass()) && PythonCall.of(node).isEmpty()) {
             return "the result of its " + name(node) + " can depend on when and in which order events arrive";
         } else if (node.state().stream().anyMatch(state -> state.ttlMillis() > 0)) {
             return "the state of its " + name(node) + " expires";

@@ -100,8 +100,9 @@ final class Rollbacks {
         String file = script.files().isEmpty() ? "" : script.files().get(0).text();
         return new Rollback.Digests(
                 states.id(script),
-                PipelineVersions.idOf(String.join("\n", tokens(addresses.named(file)))),
-                PipelineVersions.idOf(addresses.named(InputDeclarations.sqlWithoutThem(script))));
+                PipelineVersions.idOf(String.join("\n", tokens(addresses.named(file))) + script.sourceDigests()),
+                PipelineVersions.idOf(
+                        addresses.named(InputDeclarations.sqlWithoutThem(script)) + script.sourceDigests()));
     }
 
     private static List<String> tokens(String text) {

@@ -50,7 +50,10 @@ public final class ScriptGraphs {
 
     /** The functions of a script, with the jars that it names beside those in {@code lib/}. */
     static FunctionClasses functions(PlannedScript script, ClassLoader userClasses) {
-        return new FunctionClasses(script.classLoader(userClasses), script.functions());
+        return new FunctionClasses(
+                script.classLoader(userClasses),
+                script.functions(),
+                script.functionSources().python());
     }
 
     static GraphCompiler prepare(

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The plan that a state belongs to, kept beside it. Another release may plan the same SQL in another way; state that is there goes
@@ -86,7 +87,7 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
 
     /** The script with this plan in place of its own. */
     PlannedScript in(PlannedScript other) {
-        FunctionCode present = other.code();
+
         return new PlannedScript(
                 script.planJson(),
                 script.configuration(),
@@ -97,8 +98,21 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
                 other.files(),
                 other.sql(),
                 RepeatedEvents.warningsWith(other, script),
-                script.code() != null || present == null ? script.code() : new FunctionCode(present.digests(), true),
+                codeWith(other.code()),
                 script.revision());
+    }
+
+    /** Equal sources come from the present script, which knows where the project is now. */
+    private @Nullable FunctionCode codeWith(@Nullable FunctionCode present) {
+        FunctionCode stored = script.code();
+        if (present == null) {
+            return stored;
+        } else if (stored == null) {
+            return new FunctionCode(present.digests(), true, present.sources());
+        }
+        return stored.digests().equals(present.digests())
+                ? new FunctionCode(stored.digests(), stored.isAssumed(), present.sources())
+                : stored;
     }
 
     /** A table whose key or columns this release would choose differently stays as this plan writes it. */

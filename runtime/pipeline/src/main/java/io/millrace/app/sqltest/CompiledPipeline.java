@@ -54,8 +54,10 @@ final class CompiledPipeline {
         this.real = real;
         Configuration configuration =
                 ScriptGraphs.engineSettings(tables.script(), tables.script().configuration());
-        FunctionClasses functions =
-                new FunctionClasses(tables.classLoader(), tables.script().functions());
+        FunctionClasses functions = new FunctionClasses(
+                tables.classLoader(),
+                tables.script().functions(),
+                tables.script().functionSources().python());
         try (GraphCompiler compiler = GraphCompiler.prepare(tables.plan(), new StandIns(), configuration, functions)) {
             requireTestable(compiler.coverage());
             Graph linked = compiler.link();

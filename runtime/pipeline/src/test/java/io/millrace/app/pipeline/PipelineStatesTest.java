@@ -74,7 +74,7 @@ class PipelineStatesTest {
         open("localhost:9092", old);
         PipelineStates states = new PipelineStates(folder, "localhost:9092");
         Path state = states.folderOf("votes").orElseThrow();
-        PlannedScript first = old.withCode(new FunctionCode(Map.of("shop.Country", "1"), false));
+        PlannedScript first = old.withCode(new FunctionCode(Map.of("shop.Country", "1"), false, null));
 
         open("localhost:9092", states.choose("votes", first).wanted());
 
@@ -82,7 +82,7 @@ class PipelineStatesTest {
         assertThat(Files.readString(state.resolve("plan.json")))
                 .contains("\"code\":{\"digests\":{\"shop.Country\":\"1\"},\"isAssumed\":true}");
         assertThat(states.has("votes", first)).isTrue();
-        assertThat(states.hasOther("votes", old.withCode(new FunctionCode(Map.of("shop.Country", "2"), false))))
+        assertThat(states.hasOther("votes", old.withCode(new FunctionCode(Map.of("shop.Country", "2"), false, null))))
                 .isTrue();
     }
 

@@ -8,6 +8,7 @@ import io.millrace.kafka.ServedFormat;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.ClientText;
+import io.millrace.planner.Planner;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
@@ -19,7 +20,6 @@ import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.edit.ProjectEdits;
@@ -192,12 +192,7 @@ final class DefinitionFiles {
     static @Nullable Definition find(ProjectCatalog catalog, ClientDdl.Kind kind, String name) {
         Stream<Definition> all = kind != ClientDdl.Kind.FUNCTION
                 ? catalog.definitions().relations().stream()
-                : catalog.files().stream()
-                        .flatMap(file -> Stream.ofNullable(file.script()))
-                        .flatMap(script -> script.statements().stream())
-                        .filter(statement -> statement.kind() == StatementKind.CREATE_FUNCTION)
-                        .flatMap(statement -> StatementNames.subject(statement).stream())
-                        .flatMap(place -> catalog.definitions().resolve(place).stream());
+                : catalog.definitions().functions().stream();
         return all.filter(each -> each.isInUse() && nameOf(each).equalsIgnoreCase(name))
                 .max(Comparator.comparing(Definition::isWritten)
                         .thenComparing(each -> nameOf(each).equals(name)))
@@ -267,6 +262,9 @@ final class DefinitionFiles {
                     .warnings()
                     .forEach(warning -> notices.add(warning.message() + ". " + warning.hint()));
             created = Objects.requireNonNull(find(next, ddl.kind(), ddl.name()));
+            if (Objects.requireNonNull(file.script()).statements().stream().anyMatch(SqlStatement::isPythonFunction)) {
+                client.requirePython(); // planning imports the code
+            }
             PlannedScript planned = plan(next, created);
             if (created.isEditable()) {
                 var unused = factory.editable().rulesOf(ProjectSchema.of(next), created);
@@ -318,6 +316,7 @@ final class DefinitionFiles {
                     .runtime()
                     .checkSyntax(
                             Objects.requireNonNull(catalog.fileOf(definition).script()));
+            Planner.checkSource(definition, factory.plans().runtime().plannerOptions());
             var unused = ClientDdl.callerOf(definition.create())
                     .map(caller -> DefinedRelations.planStatement(factory.plans(), catalog, caller));
             return null;

@@ -7,7 +7,6 @@ import io.millrace.app.pipeline.PipelineStates.Versions;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.result.PlannedScript;
-import io.millrace.planner.text.Script;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +55,9 @@ final class HeldVersions {
     /** The version that a reset starts. It ends a rollback to another plan of the same SQL, which only served to keep state. */
     PlannedScript forReset(String pipeline, PlannedScript ofFile) {
         PlannedScript held = afterRollback(pipeline, ofFile);
-        if (held.equals(ofFile) || !held.sql().equals(ofFile.sql())) {
+        if (held.equals(ofFile)
+                || !held.sql().equals(ofFile.sql())
+                || !held.sourceDigests().equals(ofFile.sourceDigests())) {
             return held;
         }
         states.rollBack(pipeline, ofFile);
@@ -75,6 +76,6 @@ final class HeldVersions {
     }
 
     private PlannedScript plan(PlannedScript held, String sql) {
-        return runtime.grafts().after(held, runtime.plan(Script.of("the version that was rolled back to", sql)));
+        return runtime.grafts().after(held, runtime.replan(held, sql));
     }
 }

@@ -6,7 +6,6 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlanCorrections;
 import io.millrace.planner.result.PlannedScript;
-import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.List;
@@ -91,7 +90,7 @@ final class OutdatedPlans {
     private Optional<PlannedScript> fromStoredSql(PlannedScript version) {
         try {
             String sql = InputDeclarations.sqlWithThoseOf(version, version);
-            return Optional.of(plans.runtime().plan(Script.of("a stored version", sql)));
+            return Optional.of(plans.runtime().replan(version, sql));
         } catch (MillraceException e) {
             return Optional.empty(); // the stored text is made from tokens, so this says nothing about the query
         }

@@ -6,6 +6,7 @@ import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlFile;
 import java.nio.ByteBuffer;
@@ -40,6 +41,8 @@ final class ProjectWatcher {
     private final Map<String, Reported> reported = new LinkedHashMap<>();
     private final Queue<SqlFolder.Change> unreported = new ArrayDeque<>();
 
+    private FunctionFolder functions;
+
     /** Whether files have changed since the pipelines were last reported. */
     private boolean isOutdated;
 
@@ -57,6 +60,7 @@ final class ProjectWatcher {
             Project project, RemotePipelines elsewhere, ProjectPlans plans, Consumer<SqlFolder.Change> onFileChange) {
         this.project = project;
         this.folder = new SqlFolder(project.folder());
+        this.functions = FunctionFolder.of(project.folder());
         this.elsewhere = elsewhere;
         this.plans = plans;
         this.layout = new RetainedLayers(project, plans.runtime(), elsewhere);
@@ -128,6 +132,10 @@ final class ProjectWatcher {
     }
 
     private void take(SqlFolder.Change change) {
+        if (change.file().equals(folder.functions())) {
+            functions = FunctionFolder.of(project.folder());
+            return;
+        }
         String path = ProjectFiles.relative(project.folder(), change.file());
         ByteBuffer content = change.content();
         if (!elsewhere.hasFile(ProjectFiles.pipelineName(path))) {
@@ -146,6 +154,7 @@ final class ProjectWatcher {
                 running.put(name, each.pipeline().file().source().name()));
         ProjectCatalog written = new ProjectCatalog(
                 List.copyOf(files.values()),
+                functions,
                 project.variables(),
                 new ProjectCatalog.Options(
                         project.runFolders(), this::hasStateAsOnePipeline, layout.storedVersions(running)));

@@ -169,7 +169,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     }
 
     /** What SQL clients can change, once it has started. */
-    public ProjectEdits edits(boolean allowsAnonymousDdl) {
+    public ProjectEdits edits(boolean allowsAnonymousDdl, boolean allowsPython) {
         return new ProjectEdits() {
             @Override
             public EditableTable table(String name) {
@@ -210,6 +210,11 @@ public final class Service implements PipelineControl, AutoCloseable {
             @Override
             public boolean allowsAnonymousDdl() {
                 return allowsAnonymousDdl;
+            }
+
+            @Override
+            public boolean allowsPython() {
+                return allowsPython;
             }
         };
     }

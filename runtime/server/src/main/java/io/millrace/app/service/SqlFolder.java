@@ -1,8 +1,12 @@
 package io.millrace.app.service;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.functions.FunctionFolder;
+import io.millrace.planner.text.SourceFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -27,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * counts when two looks in a row see the same, and a file that is empty or gone is given some looks more. What an editor
  * keeps beside the files begins with a dot, or does not end with {@code .sql}.
  *
- * <p>Files that change together, as in a rename or a checkout, are reported together.
+ * <p>Files that change together, as in a rename or a checkout, are reported together. The folder {@link #functions} counts as one file, whose
+ * content is a list of sizes and times.
  */
 final class SqlFolder {
     private static final int LOOKS = 2;
@@ -44,6 +49,7 @@ final class SqlFolder {
     private final Path folder;
     private int restlessLooks;
     private List<Path> found = List.of();
+    private Map<String, String> functionFiles = Map.of();
     private long nextSearchNanos = System.nanoTime();
     private final Map<Path, Known> files = new TreeMap<>();
 
@@ -147,14 +153,31 @@ final class SqlFolder {
         }
     }
 
-    /** A search takes at most about a hundredth of the time, however many subfolders there are. */
+    Path functions() {
+        return folder.resolve(SourceFiles.FOLDER);
+    }
+
     private List<Path> list() throws IOException {
+        List<Path> all = new ArrayList<>(search());
+        if (!functionFiles.isEmpty()) {
+            all.add(functions());
+        }
+        return all;
+    }
+
+    /** A search takes at most about a hundredth of the time, however many subfolders there are. */
+    private List<Path> search() throws IOException {
         long start = System.nanoTime();
         if (start - nextSearchNanos >= 0) {
             found = ProjectFiles.list(folder);
+            functionFiles = FunctionFolder.list(folder);
             long took = System.nanoTime() - start;
             nextSearchNanos = start + Math.min(SEARCH_SHARE * took, MAX_SEARCH_PAUSE_NANOS);
             return found;
+        }
+        if (files.values().stream().anyMatch(Known::hasChanged)) {
+            functionFiles =
+                    FunctionFolder.list(folder); // code that is saved together with SQL belongs to the same edit
         }
         return Stream.concat(
                         ProjectFiles.listTop(folder).stream(),
@@ -163,7 +186,10 @@ final class SqlFolder {
     }
 
     /** The bytes of a file, from the last look if nothing has touched it since; null if it has gone meanwhile. */
-    private static @Nullable ByteBuffer read(Path file, Known known) {
+    private @Nullable ByteBuffer read(Path file, Known known) {
+        if (file.equals(functions())) {
+            return UTF_8.encode(functionFiles.toString());
+        }
         try {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
             Stamp stamp = new Stamp(attributes.size(), attributes.lastModifiedTime());

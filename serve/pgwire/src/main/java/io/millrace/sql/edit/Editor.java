@@ -62,6 +62,16 @@ public record Editor(
         }
     }
 
+    public void requirePython() {
+        require(Role.OPERATE, "CREATE FUNCTION", "project");
+        if (user.get() == null || !project.allowsPython()) {
+            throw new SqlFailure(
+                    SqlState.NOT_ALLOWED,
+                    "a Python function runs any code on the server, so creating one needs a login with the role operate, and 'millrace up --allow-python'",
+                    "Or put the function into a file of the project.");
+        }
+    }
+
     /** Records a change that was made. */
     public void audit(String action, String target, @Nullable String detail) {
         Audit.record(entry(action, target, detail));

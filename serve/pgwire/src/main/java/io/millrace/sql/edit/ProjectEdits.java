@@ -46,12 +46,20 @@ public interface ProjectEdits {
     /** Whether clients that have not logged in may call {@link #define}. */
     boolean allowsAnonymousDdl();
 
+    /** Whether an operator may create Python functions. */
+    default boolean allowsPython() {
+        return false;
+    }
+
     /** @param undo the statement that removes what was created; null for any other change */
     record Defined(
             String name, List<String> warnings, @Nullable String undo) {}
 
     /** The session that has sent DDL. */
     interface DdlClient {
+        /** @throws SqlFailure unless the client may run its own code on the server */
+        void requirePython();
+
         /** Called while the statement waits; throws if the client no longer does. */
         void checkCanceled();
 

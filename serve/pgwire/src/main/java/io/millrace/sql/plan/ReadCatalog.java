@@ -124,7 +124,11 @@ public final class ReadCatalog implements Catalog {
                 .findFirst();
     }
 
-    /** Whether the project defines it in Java or in Flink's dialect, so that only the engine can call it. */
+    public boolean isPython(String function) {
+        return definedName(function).filter(definitions::isPythonFunction).isPresent();
+    }
+
+    /** Whether the project defines it in Java, in Python or in Flink's dialect, so that only the engine can call it. */
     public boolean needsEngine(String function) {
         return definedName(function)
                 .filter(name -> !definitions.isExpandableFunction(name))

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * A query with something that only the engine has, such as a Java function or {@code MATCH_RECOGNIZE}. The engine computes it as it does a plain view.
@@ -26,16 +27,21 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
 
     /** @param needsEngine tells such a function of the project by its name */
     static boolean isOne(List<Token> query, Predicate<String> needsEngine) {
+        return calls(query, needsEngine.or(CLAUSES::contains))
+                || IntStream.range(1, query.size())
+                        .anyMatch(at ->
+                                query.get(at - 1).is("for") && query.get(at).is("system_time"));
+    }
+
+    /** @param isWanted gets the name of each function, with its schema unless that is {@code public} */
+    static boolean calls(List<Token> query, Predicate<String> isWanted) {
         Tokens tokens = new Tokens(query);
         while (!tokens.isAtEnd()) {
             String schema = tokens.peek(-1).is(".") && !tokens.peek(-2).is("public")
                     ? tokens.peek(-2).text() + "."
                     : "";
             Token token = tokens.next();
-            if ((token.is("for") && tokens.peek().is("system_time"))
-                    || (token.isName()
-                            && tokens.peek().is("(")
-                            && (token.isOneOf(CLAUSES) || needsEngine.test(schema + token.text())))) {
+            if (token.isName() && tokens.peek().is("(") && isWanted.test(schema + token.text())) {
                 return true;
             }
         }

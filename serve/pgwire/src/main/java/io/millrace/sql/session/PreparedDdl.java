@@ -132,6 +132,11 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
     }
 
     @Override
+    public void requirePython() {
+        editor.requirePython();
+    }
+
+    @Override
     public void checkCanceled() {
         if (!isUndoing) {
             session.checkCanceled();

@@ -49,7 +49,8 @@ final class QueryPlanner {
         return !DuckDatabase.hasOwnTemplate(statement)
                 && (session.database().relations().isPostgres()
                         || session.tables().clientTypes() == ClientTypes.POSTGRES
-                        || new TypedColumns(statement, namedTables()).hasStrictType());
+                        || new TypedColumns(statement, namedTables()).hasStrictType()
+                        || EngineQuery.calls(statement, catalog()::isPython));
     }
 
     /** The words before the query; none unless it is explained. */

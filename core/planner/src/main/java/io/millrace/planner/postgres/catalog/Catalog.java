@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.flink.table.functions.FunctionKind;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 
 /** What the statements before have defined and set. The defaults are those of a catalog that has only tables. */
@@ -44,6 +45,9 @@ public interface Catalog {
     /** A function that the user has written in Java. */
     interface JavaFunction {
         FunctionKind kind();
+
+        /** The types to which the binder converts the arguments; empty if Flink infers them. */
+        Optional<List<LogicalType>> parameters();
 
         /**
          * The type of a table function's call is that of its rows.

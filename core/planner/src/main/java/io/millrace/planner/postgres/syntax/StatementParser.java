@@ -179,7 +179,7 @@ public final class StatementParser {
         List<TypeName> types = in.is(")") ? List.of() : in.list(() -> parameter(names));
         in.expect(")", "returns");
         if (in.isAny("table", "setof")) {
-            throw in.peek().at().unsupported("A function that returns rows", "Write a view.");
+            throw in.peek().at().unsupported("A function that returns rows", "Write a view, or use LANGUAGE python.");
         }
         TypeName result = TypeName.parse(in);
         boolean isStrict = false;
@@ -193,7 +193,7 @@ public final class StatementParser {
                     throw language.at()
                             .unsupported(
                                     "This language",
-                                    "Write a function in SQL, or in Java: CREATE FUNCTION name AS 'class'.");
+                                    "Write a function in SQL, with LANGUAGE python, or in Java: CREATE FUNCTION name AS 'class'.");
                 }
             } else if (body == null && in.isAny("return", "as")) {
                 body = in.take().is("return") ? queries.expressions().expression() : quotedBody();

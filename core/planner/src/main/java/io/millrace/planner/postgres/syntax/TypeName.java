@@ -10,6 +10,16 @@ import java.util.List;
  * @param parts the element of an array, the key and value of a map, or the fields of a struct
  */
 public record TypeName(Span at, String name, List<Integer> modifiers, List<TypeName> parts, List<String> fieldNames) {
+    /** @throws Refusal unless the text is exactly one type */
+    public static TypeName parse(String text) {
+        Tokens in = new Tokens(Lexer.statement(text, 0));
+        TypeName type = parse(in);
+        if (!in.isAtEnd()) {
+            throw in.unexpected("the end of the type");
+        }
+        return type;
+    }
+
     static TypeName parse(Tokens in) {
         TypeName type = in.nested(() -> element(in));
         boolean isArray = in.accept("array");

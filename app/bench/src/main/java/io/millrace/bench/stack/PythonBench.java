@@ -1,0 +1,82 @@
+package io.millrace.bench.stack;
+
+import io.millrace.planner.Planner;
+import io.millrace.planner.PlannerOptions;
+import io.millrace.planner.text.Script;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * Measures the CPU time of a sum over a topic, with an expression in SQL and with the same expression in a Python function over arrays.
+ * The workers count. The broker runs in another process, and does not.
+ */
+public final class PythonBench {
+    private static final String FUNCTION = """
+            CREATE FUNCTION charge(cents BIGINT) RETURNS BIGINT LANGUAGE python AS $$
+            from millrace import function
+
+            @function(arrays="numpy")
+            def charge(cents):
+                return cents * 2 + 30
+            $$;
+            """;
+
+    private final ServerSettings settings;
+    private final int events;
+    private final Consumer<String> progress;
+
+    public record Pair(double sqlCpuSeconds, double pythonCpuSeconds) {
+        double ratio() {
+            return pythonCpuSeconds / sqlCpuSeconds;
+        }
+    }
+
+    public record Result(int events, List<Pair> pairs, double medianRatio) {
+        public String text() {
+            StringBuilder text = new StringBuilder(String.format(
+                    Locale.ROOT, "CPU seconds for %,d events%n%10s %10s %8s%n", events, "SQL", "Python", "ratio"));
+            pairs.forEach(pair -> text.append(String.format(
+                    Locale.ROOT,
+                    "%10.1f %10.1f %8.2f%n",
+                    pair.sqlCpuSeconds(),
+                    pair.pythonCpuSeconds(),
+                    pair.ratio())));
+            return text + String.format(Locale.ROOT, "median ratio: %.2f%n", medianRatio);
+        }
+    }
+
+    /** @param events of each measurement, and of the warm-up before it */
+    public PythonBench(ServerSettings settings, int events, Consumer<String> progress) {
+        this.settings = settings;
+        this.events = events;
+        this.progress = progress;
+    }
+
+    public Result run(int pairCount) throws IOException, SQLException, InterruptedException {
+        // Without Python, this fails at once and says what to install.
+        var unused = Planner.plan(
+                Script.of("the benchmark", FUNCTION + "CREATE MATERIALIZED VIEW one AS SELECT charge(1) AS n"),
+                PlannerOptions.defaults().withCacheDirectory(null));
+        List<Pair> pairs = new ArrayList<>();
+        while (pairs.size() < pairCount) {
+            progress.accept("pair " + (pairs.size() + 1) + " of " + pairCount + " ...");
+            pairs.add(new Pair(cpuSeconds(view("cents * 2 + 30")), cpuSeconds(FUNCTION + view("charge(cents)"))));
+        }
+        double[] ratios = pairs.stream().mapToDouble(Pair::ratio).sorted().toArray();
+        return new Result(events, pairs, (ratios[(pairCount - 1) / 2] + ratios[pairCount / 2]) / 2);
+    }
+
+    /** It gives the number of events if the results are right. */
+    private static String view(String charge) {
+        return BrokersBench.SOURCE + "CREATE MATERIALIZED VIEW total AS SELECT (SUM(" + charge
+                + ") - 2 * SUM(cents)) / 30 AS n FROM sales;";
+    }
+
+    private double cpuSeconds(String sql) throws IOException, SQLException, InterruptedException {
+        return BrokersBench.cpuSeconds(settings, sql, events, BrokersBench.Broker.EXTERNAL_UNCOUNTED);
+    }
+}
