@@ -107,7 +107,7 @@ class PythonFunctionsTest {
                     n: int
                     label: Optional[str]
 
-                @millrace.function
+                @millrace.function(strict=True)
                 def half(x: int) -> int:
                     print("output does not disturb the protocol")
                     return x // divisor.TWO

@@ -3,8 +3,21 @@ package io.millrace.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.rules.ProjectPolicies;
+import io.millrace.app.service.Publisher;
+import io.millrace.backbone.BrokerOptions;
+import io.millrace.backbone.EmbeddedBroker;
+import io.millrace.backbone.TopicSpec;
+import io.millrace.backbone.Topics;
+import io.millrace.base.Json;
+import io.millrace.kafka.CompactedTopic;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.text.SqlDialect;
+import io.millrace.serve.log.TableCatalog;
+import io.millrace.serve.table.RowPolicies;
+import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableDescriptor;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,6 +88,28 @@ class RowPoliciesTest {
         assertThat(run.exitCode()).isNotZero();
         assertThat(run.out() + run.err())
                 .contains("rights.sql:1:", "column 'client'", "rights.sql:2:", "none named 'shop.ordrs'");
+    }
+
+    @Test
+    void replicasGetThePoliciesOfATableThatNoPipelineWritesNow() throws Exception {
+        TableDescriptor table = TableDescriptor.appendOnly("old", List.of(new TableColumn("n", "INT")), "old");
+        RowPolicies policies = RowPolicies.NONE.with(table, List.of());
+        try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+                Topics topics = new Topics(broker.bootstrapServers(), RunningFolder.LIMIT)) {
+            topics.create(TopicSpec.of(TableCatalog.TOPIC).withPartitions(1).compacted());
+            KafkaClients clients = KafkaClients.of(broker.bootstrapServers(), "test");
+            try (var producer =
+                    clients.producer(ProducerProfile.BULK, new StringSerializer(), new StringSerializer())) {
+                producer.send(TableCatalog.entry(table, null)).get();
+            }
+            Publisher publisher = new Publisher(broker.bootstrapServers(), null, List::of, () -> policies);
+            try (publisher) {
+                RunningFolder.until("the entry has policies", () -> Json.parse(CompactedTopic.latest(
+                                        clients, TableCatalog.TOPIC, "old".getBytes(StandardCharsets.UTF_8))
+                                .orElseThrow())
+                        .has("policies"));
+            }
+        }
     }
 
     private Stream<String> changes(RunningFolder up, String token, String lastEvent) throws Exception {

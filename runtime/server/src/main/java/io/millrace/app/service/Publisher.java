@@ -11,18 +11,22 @@ import io.millrace.kafka.ProducerProfile;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableDescriptor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -127,11 +131,31 @@ public final class Publisher implements AutoCloseable {
                         TableCatalog.entry(table.descriptor(), current.byTable().get(name)));
             }
         }
+        if (!current.byTable().equals(publishedPolicies.byTable())) {
+            inherited(now)
+                    .forEach(table -> changes.add(
+                            TableCatalog.entry(table, current.byTable().get(table.name()))));
+        }
         if (!changes.isEmpty()) {
             write(CATALOG, changes);
         }
         published = now;
         publishedPolicies = current;
+    }
+
+    /** The tables that only an earlier process has published, such as those of a pipeline that cannot start. Replicas still serve them. */
+    private List<TableDescriptor> inherited(List<ServedTable> now) {
+        try (Topics topics = new Topics(bootstrapServers, ANSWER)) {
+            if (!topics.list().contains(TableCatalog.TOPIC)) {
+                return List.of();
+            }
+        }
+        Set<String> own = Stream.concat(now.stream(), published.stream())
+                .map(table -> table.descriptor().name())
+                .collect(Collectors.toSet());
+        return TableCatalog.read(KafkaClients.of(bootstrapServers, "millrace-publisher")).stream()
+                .filter(table -> !own.contains(table.name()))
+                .toList();
     }
 
     private void write(TopicSpec topic, List<ProducerRecord<String, String>> events) {
