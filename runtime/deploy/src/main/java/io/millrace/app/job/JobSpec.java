@@ -2,9 +2,11 @@ package io.millrace.app.job;
 
 import io.millrace.app.pipeline.ScriptGraphs;
 import io.millrace.base.Json;
+import io.millrace.connect.ConnectorRegistry;
 import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.connect.kafka.TokenAddresses;
 import io.millrace.data.BrokerLogins;
+import io.millrace.data.Secrets;
 import io.millrace.dataflow.Lineage;
 import io.millrace.engine.job.JobPipeline;
 import io.millrace.engine.job.JobPlan;
@@ -65,19 +67,27 @@ public record JobSpec(
     }
 
     public JobPlan compile(JobStart start, ClassLoader userClasses) {
+        return compile(start, userClasses, false);
+    }
+
+    JobPlan compile(JobStart start, ClassLoader userClasses, boolean isOnCluster) {
+        ConnectorRegistry registry = ScriptGraphs.connectors(userClasses);
         Map<String, String> defaults = Map.of(TableConfigOptions.LOCAL_TIME_ZONE.key(), timeZone);
         List<JobPipeline> all = new ArrayList<>();
         for (Pipeline each : pipelines) {
             JobStart.Origin origin = start.of(each.name());
+            Map<String, String> placeholders =
+                    isOnCluster ? FeedPasswords.placeholders(each.script(), registry) : Map.of();
             all.add(new JobPipeline(
                     new Lineage(each.name(), origin.lineage()),
-                    connectors -> ScriptGraphs.link(each.script(), defaults, connectors, userClasses),
+                    connectors -> Secrets.withPlaceholders(
+                            placeholders, () -> ScriptGraphs.link(each.script(), defaults, connectors, userClasses)),
                     origin.position(),
                     origin.skips(),
                     each.tables(),
                     () -> ScriptGraphs.deadLetters(broker, each.name(), each.script())));
         }
-        return new JobPlan(all, ScriptGraphs.connectors(userClasses), userClasses);
+        return new JobPlan(all, registry, userClasses);
     }
 
     public List<String> pipelineNames() {

@@ -31,7 +31,7 @@ record Submission(String start, @Nullable String exportTopic) implements Seriali
             if (loaded == null) {
                 JobSpec spec = JobSpec.ofThisJob();
                 JobStart parsed = JobStart.parse(start);
-                loaded = new Loaded(spec, parsed, spec.compile(parsed, Submission.class.getClassLoader()));
+                loaded = new Loaded(spec, parsed, spec.compile(parsed, Submission.class.getClassLoader(), true));
                 LOADED.put(start, loaded);
             }
             return loaded;
