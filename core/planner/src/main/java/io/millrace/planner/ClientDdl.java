@@ -410,7 +410,7 @@ public record ClientDdl(
 
         private void checkTableOptions() {
             checkOptions(
-                    (key, value) -> isPostgres() && options.containsKey(ProjectNames.SERVER)
+                    (key, value) -> (isPostgres() && options.containsKey(ProjectNames.SERVER))
                             ? ClientOptions.allowsWithServer(key, value)
                             : ClientOptions.allows(key, value, MASKED_BROKER),
                     "It may be a topic of '${BROKER}', use the connector datagen, or name a server of 'millrace up --ddl-servers'. Write any other table into a file of the project.");

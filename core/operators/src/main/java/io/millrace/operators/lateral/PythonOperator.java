@@ -181,7 +181,8 @@ public final class PythonOperator implements StatelessOperator {
             for (int i = 0; i < padded; i++) {
                 leftRows[found.size()] = row;
                 found.append(
-                        size == 0 || table.isNullAt(i) ? nulls : table.getRow(i, type.getFieldCount()), Batch.INSERT);
+                        table == null || size == 0 || table.isNullAt(i) ? nulls : table.getRow(i, type.getFieldCount()),
+                        Batch.INSERT);
                 if (found.size() == leftRows.length) {
                     emitJoined(batch, found, leftRows, output);
                 }

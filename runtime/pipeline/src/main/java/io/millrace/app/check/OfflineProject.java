@@ -368,14 +368,29 @@ public final class OfflineProject {
 
     private void checkFunctions(ProjectCatalog catalog, Set<SqlPosition> planned) {
         for (Definitions.Definition function : catalog.definitions().functions()) {
-            if (function.isInUse() && !planned.contains(function.create().position())) {
+            // A cached plan does not show that the environment still has a function's packages.
+            if (function.isInUse()
+                    && (function.create().isPythonFunction()
+                            || !planned.contains(function.create().position()))) {
                 try {
-                    Planner.checkSource(function, options);
+                    Planner.checkSource(
+                            function,
+                            options.withConfiguration(
+                                    settingsOfCaller(function.place().name().text())));
                 } catch (MillraceException e) {
                     addError(e, function.place().position());
                 }
             }
         }
+    }
+
+    /** They have the limits under which a Python function is imported. */
+    private Map<String, String> settingsOfCaller(String function) {
+        return plans.values().stream()
+                .filter(plan -> plan.functionSources().python().containsKey(function))
+                .map(PlannedScript::configuration)
+                .findFirst()
+                .orElse(options.configuration());
     }
 
     /** A syntax check does not resolve the names in a view, so one that no pipeline uses is defined in a session. */
