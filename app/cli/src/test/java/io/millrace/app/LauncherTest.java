@@ -67,7 +67,8 @@ class LauncherTest {
     @Test
     void theLauncherAndTheManualNameModulesThatExist() throws Exception {
         String pom = Files.readString(ROOT.resolve("pom.xml"));
-        for (String file : List.of("millrace", "HACKING.md", "CONFORMANCE.md", "docs/benchmarks.md")) {
+        for (String file :
+                List.of("millrace", "HACKING.md", "CONFORMANCE.md", "docs/design/tests.md", "docs/benchmarks.md")) {
             assertThat(Pattern.compile(" -pl (\\S+)")
                             .matcher(Files.readString(ROOT.resolve(file)))
                             .results())

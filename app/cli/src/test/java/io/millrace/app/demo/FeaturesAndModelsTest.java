@@ -63,7 +63,7 @@ class FeaturesAndModelsTest {
         List<String> sql = Pattern.compile("(?s)```sql\n(.*?)```")
                 .matcher(Files.readString(Path.of("../../docs/guides/features.md")))
                 .results()
-                .map(block -> block.group(1))
+                .map(block -> "SET 'table.sql-dialect' = 'postgres';\n" + block.group(1))
                 .toList();
         List<String> labels = new ArrayList<>();
         List<String> online = new ArrayList<>();
