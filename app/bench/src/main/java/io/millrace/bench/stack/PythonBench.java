@@ -59,7 +59,9 @@ public final class PythonBench {
     public Result run(int pairCount) throws IOException, SQLException, InterruptedException {
         // Without Python, this fails at once and says what to install.
         var unused = Planner.plan(
-                Script.of("the benchmark", FUNCTION + "CREATE MATERIALIZED VIEW probe AS SELECT charge(1) AS n"),
+                Script.of(
+                        "the benchmark",
+                        FUNCTION + "CREATE TABLE probe WITH ('connector' = 'blackhole') AS SELECT charge(1) AS n"),
                 PlannerOptions.defaults().withCacheDirectory(null));
         List<Pair> pairs = new ArrayList<>();
         while (pairs.size() < pairCount) {
