@@ -46,7 +46,7 @@ CREATE TABLE revenue_by_country (
   code          STRING,
   orders        BIGINT,
   lines         BIGINT,
-  revenue       DECIMAL(38, 3),
+  revenue       DECIMAL(38, 2),
   PRIMARY KEY (country, window_start, window_end) NOT ENFORCED
 ) WITH ('connector' = 'served');
 
@@ -94,9 +94,9 @@ CREATE TABLE suspicious_customers (
   customer      STRING,
   reason        STRING,
   lines         BIGINT,
-  bought        DECIMAL(38, 3),
-  returned      DECIMAL(38, 3),
-  largest_line  DECIMAL(38, 3),
+  bought        DECIMAL(38, 2),
+  returned      DECIMAL(38, 2),
+  largest_line  DECIMAL(38, 2),
   PRIMARY KEY (customer) NOT ENFORCED
 ) WITH (
   'connector' = 'served',

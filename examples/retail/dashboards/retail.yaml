@@ -60,7 +60,7 @@ panels:
       bought: {title: Bought, format: currency, unit: GBP, decimals: 0}
       returned: {title: Returned, format: currency, unit: GBP, decimals: 0}
     sql: |
-      SELECT split_part(customer, '.', 1) AS customer, reason, bought, returned
+      SELECT customer, reason, bought, returned
       FROM suspicious_customers
       ORDER BY returned DESC
       LIMIT 5

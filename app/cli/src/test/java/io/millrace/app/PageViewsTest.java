@@ -404,6 +404,30 @@ class PageViewsTest {
     }
 
     @Test
+    void chartsNameTheirTimeZoneAndCanUseTheBrowsers() throws Exception {
+        browser.timeZone("Asia/Kolkata");
+        try {
+            open(
+                    "view=sql&sql=SELECT+t::timestamptz+AS+t,n+FROM+(VALUES+(%272024-05-01+08:00:00%27,1),(%272024-05-01+20:00:00%27,2))+v(t,n)",
+                    "2024-05-01 20:00:00");
+            RunningFolder.until("the chart is in UTC", () -> texts(".u-value, .zone :checked")
+                    .equals("2024-05-01 20:00:00 2 UTC"));
+            select("zone", "local");
+            shows("2024-05-02 01:30:00");
+            assertThat(texts(".zone :checked")).startsWith("Asia/");
+            picture("zone");
+            open("view=dashboards&dashboard=filtered", "Times as stored");
+            RunningFolder.until(
+                    "times without a zone stay", () -> texts(".u-value").startsWith("2024-05-03 12:00:00"));
+            select("zone", "local");
+            shows("2024-05-03 17:30:00");
+        } finally {
+            browser.evaluate("localStorage.clear()");
+            browser.timeZone("");
+        }
+    }
+
+    @Test
     void theDownloadHasMoreRowsThanThePageShows() throws Exception {
         open(
                 "view=sql&live=false&sql=SELECT+%27%3D%27||i+FROM+generate_series(1,1500)+AS+t(i)",

@@ -141,6 +141,10 @@ public final class Chromium implements AutoCloseable {
         call("Security.setIgnoreCertificateErrors", Map.of("ignore", true));
     }
 
+    public void timeZone(String id) throws Exception {
+        call("Emulation.setTimezoneOverride", Map.of("timezoneId", id));
+    }
+
     public void dark(boolean dark) throws Exception {
         Map<String, String> scheme = Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light");
         call("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme)));

@@ -9,6 +9,7 @@ import io.millrace.serve.pipeline.PipelineStatus.Split;
 import io.millrace.serve.project.ProjectOutline;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -95,6 +96,20 @@ final class LargeProject {
             edges.add(new ProjectOutline.Edge("clean_" + n, "mart_" + n));
         }
         return new ProjectOutline(nodes, edges);
+    }
+
+    /** Each line is a table and its inputs. What has no line is a source. */
+    static ProjectOutline outline(String lines) {
+        Map<String, ProjectOutline.Node> nodes = new LinkedHashMap<>();
+        List<ProjectOutline.Edge> edges = new ArrayList<>();
+        lines.lines().map(line -> List.of(line.split(":? "))).forEach(names -> {
+            for (String input : names.subList(1, names.size())) {
+                nodes.putIfAbsent(input, node(input, ProjectOutline.Kind.SOURCE, "stage_0", ""));
+                edges.add(new ProjectOutline.Edge(input, names.get(0)));
+            }
+            nodes.put(names.get(0), node(names.get(0), ProjectOutline.Kind.TABLE, "stage_0", ""));
+        });
+        return new ProjectOutline(List.copyOf(nodes.values()), edges);
     }
 
     private static ProjectOutline.Node node(String name, ProjectOutline.Kind kind, String pipeline, String folder) {

@@ -6,6 +6,8 @@ import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.project.ProjectOutline;
 import io.millrace.serve.project.ShownProject;
 import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableDescriptor;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Chromium;
 import java.net.URI;
@@ -14,16 +16,36 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The live page in a real browser. */
 @Tag("programs")
 class PageTest {
+
+    private static final String DELIVERIES = """
+            refund_totals: refunds
+            order_lines: order_items menu_items
+            order_details: orders order_lines customers restaurants
+            latest_positions: positions
+            courier_status: couriers latest_positions deliveries
+            payment_status: payments orders
+            live_orders: order_details courier_status payment_status
+            late_orders: live_orders
+            customer_profiles: customers order_details
+            restaurant_revenue_per_day: order_details payment_status
+            restaurant_ranking: restaurant_revenue_per_day reviews
+            nearest_courier: courier_status restaurants
+            zone_load: live_orders zones
+            popular_items: order_lines
+            """;
 
     private final FakeLog log = new FakeLog();
     private final SampleRetail retail = new SampleRetail(log);
@@ -242,11 +264,98 @@ class PageTest {
         noComplaints();
     }
 
-    private void noTableIsCutOff(String picture) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"paid: orders\nconstructor: paid", DELIVERIES})
+    void theProjectFitsTheWindowWithItsSourcesInOneColumn(String tables) throws Exception {
+        statuses = new LargeProject()::statuses;
+        ProjectOutline outline = LargeProject.outline(tables);
+        server.showProject(new ShownProject(null, () -> outline, ShownProject.Writers.NOBODY));
+        for (int height : List.of(1000, 720)) {
+            browser.viewport(height == 720 ? 1280 : 1440, height, false);
+            browser.open(server.url() + "/?" + height + "#view=project");
+            Await.until(
+                    "it is drawn",
+                    () -> browser.holds(
+                            "location.search === '?" + height + "' && document.querySelector('#project-graph .node')"));
+            picture("graph-" + outline.nodes().size() + "-" + height);
+            assertThat(browser.evaluate("""
+                    const all = what => [...document.querySelectorAll('#project-graph ' + what)].map(node => node.getBoundingClientRect());
+                    const boxes = all('.box'), frame = all('.zoom-frame')[0];
+                    Object.entries({
+                      'cut off': boxes.some(box => box.bottom > Math.min(frame.bottom, innerHeight) || box.right > frame.right),
+                      'overlap': boxes.some(a => boxes.some(b => a !== b && a.left === b.left && a.top <= b.top && a.bottom > b.top)),
+                      'scattered sources': all('.source .box').some(source => boxes.some(box => box.left < source.left)),
+                      'small names': all('.node-name').some(name => name.height < 12),
+                    }).filter(([, isSo]) => isSo)""")).isEmpty();
+        }
+        noComplaints();
+    }
+
+    @Test
+    void longValuesTakeOneLineAndOpenOnAClick() throws Exception {
+        List<TableColumn> columns = List.of(
+                new TableColumn("id", "STRING NOT NULL"),
+                new TableColumn("customer_id", "STRING"),
+                new TableColumn("items", "STRING"),
+                new TableColumn("share", "DECIMAL(38, 18)"));
+        server.tables().register(TableDescriptor.keyed("baskets", columns, List.of("id"), "baskets"));
+        String items = "[" + "{\\\"name\\\": \\\"<b>Pad thai\\\", \\\"price\\\": 12.50}, ".repeat(8) + "0]";
+        for (byte n = 0; n < 8; n++) {
+            UUID id = UUID.nameUUIDFromBytes(new byte[] {n});
+            log.append(
+                    "baskets",
+                    "{\"id\":\"" + id + "\"}",
+                    "{\"id\":\"%s\",\"customer_id\":\"%s\",\"items\":\"%s\",\"share\":0.5}".formatted(id, id, items));
+        }
+        open();
+        shows("8 rows", "#table-note");
+        assertThat(browser.evaluate("[...document.querySelectorAll('#table-panel tr')].map(row => row.offsetHeight)"))
+                .hasSize(9)
+                .allMatch(height -> height.asInt() < 40);
+        startsWith("#table-panel td.number", "0.5 0.5");
+        noTableIsCutOff("values");
+        browser.evaluate("document.querySelector('#table-panel .json').click()");
+        shows("\"<b>Pad thai\",\n    \"price\": 12.50", "dialog");
+        picture("value");
+        noComplaints();
+    }
+
+    @Test
+    void theAlertsOfAViewAreHandledTogether() throws Exception {
+        SampleRetail.register(server);
+        for (int n = 0; n < 211; n++) {
+            log.append(
+                    SampleTables.SUSPICIOUS.topic(),
+                    null,
+                    "{\"invoice\":\"%d\",\"reason\":\"%s\"}".formatted(n, n == 0 ? "other" : "late"),
+                    System.currentTimeMillis(),
+                    Map.of());
+        }
+        browser.open(server.url() + "/#view=alerts&search=late");
+        shows("Firing210", "#view .tabs");
+        browser.evaluate("document.querySelector('[data-focus^=\"Acknowledge all\"]').click()");
+        browser.type("Ann");
+        browser.press("Enter");
+        shows("Acknowledged210", "#view .tabs");
+        assertThat(server.alerting().board().firing()).isEqualTo(1);
+        browser.evaluate("document.querySelector('[data-focus^=\"Unacknowledge all\"]').click()");
+        shows("Firing210", "#view .tabs");
+        browser.evaluate(
+                "document.querySelector('[data-focus^=\"Silence all\"]').click(); document.querySelector('dialog .primary').click()");
+        shows("Silenced210", "#view .tabs");
+        shows("suspicious_orders", "#silences");
+        noComplaints();
+    }
+
+    private void picture(String picture) throws Exception {
         String shots = System.getProperty("millrace.shots");
         if (shots != null) {
             browser.screenshot(Files.createDirectories(Path.of(shots)).resolve("large-" + picture + ".png"), false);
         }
+    }
+
+    private void noTableIsCutOff(String picture) throws Exception {
+        picture(picture);
         assertThat(browser.evaluate("[...document.querySelectorAll('.grid-scroll, td, th')]"
                         + ".filter(node => node.scrollWidth > node.clientWidth + 1).map(node => node.innerText)"))
                 .isEmpty();

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 final class TableText {
     private static final int SHOWN_ROWS = 10;
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?(E[+-]?\\d+)?");
-    private static final ObjectMapper JSON = Json.mapper();
+    private static final ObjectMapper JSON = Json.exactMapper();
 
     private TableText() {}
 
@@ -43,12 +43,15 @@ final class TableText {
     private static List<String> cells(StoredRow row, List<String> names) {
         try {
             JsonNode json = JSON.readTree(row.json());
-            return names.stream()
-                    .map(name -> json.path(name).isNull() ? "" : json.path(name).asText())
-                    .toList();
+            return names.stream().map(name -> text(json.path(name))).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** A decimal keeps its scale. */
+    private static String text(JsonNode value) {
+        return value.isNull() ? "" : value.isBigDecimal() ? value.decimalValue().toPlainString() : value.asText();
     }
 
     /** Lines of cells under their names; a column of numbers only stands to the right. */

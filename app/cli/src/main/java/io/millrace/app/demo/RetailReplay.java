@@ -187,7 +187,7 @@ public final class RetailReplay implements AutoCloseable {
             generator.writeNumberField("quantity", Integer.parseInt(line[3]));
             generator.writeFieldName("unit_price");
             generator.writeNumber(new BigDecimal(line[5]));
-            generator.writeStringField("customer", line[6]);
+            generator.writeStringField("customer", line[6].replace(".0", "")); // the file has 17850.0
             generator.writeStringField("country", line[7]);
             generator.writeStringField("ordered_at", CSV_TIME.format(orderedAt));
             generator.writeEndObject();

@@ -13,7 +13,6 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -122,9 +121,11 @@ final class DdlPipelines {
         for (String table : factory.plans().readByName(reader)) {
             for (String writer : factory.plans().catalog().writersOf(table)) {
                 if (seen.add(writer)) {
-                    Optional.ofNullable(supervisors.apply(writer))
-                            .map(Supervisor::stateAfterOrders)
-                            .ifPresent(state -> requireActive(state, true));
+                    Supervisor supervisor = supervisors.apply(writer);
+                    SupervisorState state = supervisor == null ? null : supervisor.stateAfterOrders();
+                    if (state != null) {
+                        requireActive(state, true);
+                    }
                     requireInputs(writer, seen);
                 }
             }

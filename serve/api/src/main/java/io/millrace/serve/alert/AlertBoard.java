@@ -121,6 +121,13 @@ public final class AlertBoard {
         write(List.of(log.acknowledgements.entry(alert, signature)));
     }
 
+    /** The same for many, in one write. */
+    public void acknowledgeAll(List<String> alerts, @Nullable Signature signature) {
+        write(alerts.stream()
+                .map(alert -> log.acknowledgements.entry(alert, signature))
+                .toList());
+    }
+
     /** Also clears away the silences that are over. */
     public void silence(Silence silence) {
         List<AlertLog.Entry> entries = new ArrayList<>(List.of(log.silences.entry(silence.id(), silence)));

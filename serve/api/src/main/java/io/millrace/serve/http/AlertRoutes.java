@@ -64,6 +64,11 @@ final class AlertRoutes {
                         context ->
                                 acknowledge(context, signature(context, Arguments.ofBody(context, "by", "comment")))),
                 Route.delete("/api/alerts/{id}/acknowledgement", context -> acknowledge(context, null)),
+                Route.post(
+                        "/api/alerts/acknowledgements",
+                        context -> acknowledgeAll(
+                                context, signature(context, Arguments.ofBody(context, "by", "comment")))),
+                Route.delete("/api/alerts/acknowledgements", context -> acknowledgeAll(context, null)),
                 Route.get("/api/silences", this::silences),
                 Route.post("/api/silences", this::silence),
                 Route.delete("/api/silences/{id}", this::endSilence),
@@ -77,6 +82,10 @@ final class AlertRoutes {
 
     private void list(Context context) {
         Arguments asked = Arguments.ofQuery(context, "state", "source", "pipeline", "search", "limit");
+        JsonResponses.answer(context, find(context, asked, asked.limit(10_000)));
+    }
+
+    private AlertList find(Context context, Arguments asked, int limit) {
         Map<String, Integer> counts = new LinkedHashMap<>(Map.of("open", 0));
         Stream.of(AlertBoard.State.values()).forEach(state -> counts.put(state.word(), 0));
         String wanted = asked.text("state", "open");
@@ -108,14 +117,27 @@ final class AlertRoutes {
                 }
             }
         }
-        JsonResponses.answer(
-                context,
-                new AlertList(
-                        matched.stream().limit(asked.limit(10_000)).toList(),
-                        matched.size(),
-                        counts,
-                        alerting.receivers(),
-                        Caller.of(context).user()));
+        return new AlertList(
+                matched.stream().limit(limit).toList(),
+                matched.size(),
+                counts,
+                alerting.receivers(),
+                Caller.of(context).user());
+    }
+
+    /** An alert that somebody has acknowledged keeps that signature. */
+    private void acknowledgeAll(Context context, @Nullable Signature signature) {
+        Arguments asked = Arguments.ofQuery(context, "state", "source", "pipeline", "search");
+        if (asked.text("source") == null) {
+            throw asked.wrong("The parameter 'source' is missing.", "Name a table of alerts.");
+        }
+        List<String> ids = find(context, asked, Integer.MAX_VALUE).alerts().stream()
+                .filter(alert ->
+                        alert.resolvedMillis() == null && (alert.acknowledged() == null) != (signature == null))
+                .map(AlertBoard.View::id)
+                .toList();
+        board.acknowledgeAll(ids, signature);
+        JsonResponses.answer(context, Map.of("changed", ids.size()));
     }
 
     private void acknowledge(Context context, @Nullable Signature signature) {

@@ -31,6 +31,8 @@ final class PageFiles {
             "store.js",
             "format.js",
             "columns.js",
+            "cells.js",
+            "zone.js",
             "graph.js",
             "layout.js",
             "sparkline.js",
@@ -79,15 +81,26 @@ final class PageFiles {
 
     /** Files of WebJars, as {@code package/path}, by the name under which they are served. */
     private static final Map<String, String> LIBRARIES = Map.of(
-            "lib/uplot.js", "uplot/dist/uPlot.esm.js",
-            "lib/uplot.css", "uplot/dist/uPlot.min.css",
-            "lib/codemirror.js", "codemirror/lib/codemirror.js",
-            "lib/codemirror.css", "codemirror/lib/codemirror.css",
-            "lib/codemirror-sql.js", "codemirror/mode/sql/sql.js",
-            "lib/codemirror-hint.js", "codemirror/addon/hint/show-hint.js",
-            "lib/codemirror-hint.css", "codemirror/addon/hint/show-hint.css",
-            "lib/codemirror-brackets.js", "codemirror/addon/edit/matchbrackets.js",
-            "lib/codemirror-placeholder.js", "codemirror/addon/display/placeholder.js");
+            "lib/dagre.js",
+            "dagre/dist/dagre.min.js",
+            "lib/uplot.js",
+            "uplot/dist/uPlot.esm.js",
+            "lib/uplot.css",
+            "uplot/dist/uPlot.min.css",
+            "lib/codemirror.js",
+            "codemirror/lib/codemirror.js",
+            "lib/codemirror.css",
+            "codemirror/lib/codemirror.css",
+            "lib/codemirror-sql.js",
+            "codemirror/mode/sql/sql.js",
+            "lib/codemirror-hint.js",
+            "codemirror/addon/hint/show-hint.js",
+            "lib/codemirror-hint.css",
+            "codemirror/addon/hint/show-hint.css",
+            "lib/codemirror-brackets.js",
+            "codemirror/addon/edit/matchbrackets.js",
+            "lib/codemirror-placeholder.js",
+            "codemirror/addon/display/placeholder.js");
 
     private final Map<String, PageFile> loaded = new ConcurrentHashMap<>();
 

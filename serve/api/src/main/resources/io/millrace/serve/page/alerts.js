@@ -1,6 +1,6 @@
 // Alerts by their group, who has been told, and who takes care.
 
-import { get, post, remove, repeat } from "./api.js";
+import { get, given, post, remove, repeat } from "./api.js";
 import { amend, amended } from "./router.js";
 import { clock, command, count, element, short, uptime } from "./format.js";
 import { askSilence, signature, silenceList } from "./silences.js";
@@ -14,7 +14,7 @@ export function openAlerts({ state = "open", source, search }, signal) {
   const tabs = STATES.map((name) => element("a", { href: amended({ state: name }), "aria-current": name === state ? "true" : null, "data-focus": name }, name[0].toUpperCase() + name.slice(1), element("span", { class: "tab-count" })));
   let asks = 0;
   /** What the buttons need. */
-  const desk = { user: null, refresh, undo: (path) => refusal.attempt(() => remove(path).then(refresh)) };
+  const desk = { user: null, filter: { state, search }, refresh, undo: (path) => refusal.attempt(() => remove(path).then(refresh)) };
 
   function refresh() {
     const number = ++asks;
@@ -46,13 +46,38 @@ export function headline({ title, source, labels }) {
   return `${source} raised an alert${subject.length ? ` for ${new Intl.ListFormat("en").format(subject)}` : ""}`;
 }
 
-function groups(alerts, desk) {
+function groupedBy(alerts, nameOf) {
   const byName = new Map();
-  for (const alert of alerts) {
-    const name = [alert.pipeline, alert.source, ...Object.entries(alert.group).map(([label, value]) => `${label} ${value}`)].join(" · ");
-    byName.set(name, [...(byName.get(name) ?? []), alert]);
-  }
-  return [...byName].flatMap(([name, members]) => [element("p", { class: "group" }, name), element("ol", { class: "feed entries" }, ...members.map((alert) => entry(alert, desk)))]);
+  for (const alert of alerts) byName.set(nameOf(alert), [...(byName.get(nameOf(alert)) ?? []), alert]);
+  return [...byName];
+}
+
+function groups(alerts, desk) {
+  return groupedBy(alerts, ({ pipeline, source }) => (pipeline === source ? source : `${pipeline} · ${source}`)).flatMap(([view, its]) => [
+    element("div", { class: "group of-view" }, element("span", {}, view), ...(its.length > 1 && !its[0].resolvedMillis ? commonActions(view, its, desk) : [])),
+    ...groupedBy(its, ({ group }) => Object.entries(group).map((label) => label.join(" ")).join(" · ")).flatMap(([name, members]) =>
+      [name ? element("p", { class: "group" }, name) : null, element("ol", { class: "feed entries" }, ...members.map((alert) => entry(alert, desk)))]),
+  ]);
+}
+
+/** They also reach the alerts for which the list has no room. */
+function commonActions(view, alerts, desk) {
+  const [{ pipeline, source }] = alerts;
+  const { state, search } = desk.filter;
+  const path = `/api/alerts/acknowledgements?${new URLSearchParams(given({ pipeline, source, state, search }))}`;
+  const action = (text, onclick) => button(text, onclick, { class: "more", "data-focus": `${text} ${view}` });
+  return [
+    alerts.every((alert) => alert.acknowledged) ? null : action("Acknowledge all", () => askAcknowledgement(`All ${state} alerts of ${source}${search ? ` that match “${search}”` : ""}`, path, desk)),
+    alerts.some((alert) => alert.acknowledged) ? action("Unacknowledge all", () => desk.undo(path)) : null,
+    action("Silence all…", () => askSilence(null, desk, source)),
+  ];
+}
+
+function askAcknowledgement(subject, path, desk) {
+  dialog("Acknowledge", [element("p", {}, subject), ...signature(desk.user)], "Acknowledge", async (values) => {
+    await post(path, values);
+    desk.refresh();
+  });
 }
 
 function entry(alert, desk) {
@@ -77,10 +102,7 @@ function entry(alert, desk) {
 
 function actions(alert, desk) {
   const path = `/api/alerts/${alert.id}/acknowledgement`;
-  const acknowledge = () => dialog("Acknowledge", [element("p", {}, alert.title), ...signature(desk.user)], "Acknowledge", async (values) => {
-    await post(path, values);
-    desk.refresh();
-  });
+  const acknowledge = () => askAcknowledgement(alert.title, path, desk);
   return element("div", { class: "actions" },
     alert.acknowledged ? button("Unacknowledge", () => desk.undo(path), { "data-focus": path, title: "Remove the acknowledgement" }) : button("Acknowledge", acknowledge, { "data-focus": path }),
     alert.silence ? null : button("Silence…", () => askSilence(alert, desk), { "data-focus": `silence ${alert.id}` }));

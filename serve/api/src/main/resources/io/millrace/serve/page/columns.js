@@ -2,6 +2,8 @@
 
 const NUMBER = /^(TINYINT|SMALLINT|INT|INTEGER|BIGINT|FLOAT|DOUBLE|DECIMAL|NUMERIC|DEC)\b/i;
 const TIME = /^(TIMESTAMP|TIMESTAMP_LTZ)\b/i;
+// How PostgreSQL's plain numeric is stored.
+const WITHOUT_SCALE = /^DECIMAL\(38, 18\)/;
 const IDENTIFIER = /(^|_)(id|no|nr|code|year|number|customer|invoice|port)$/i;
 
 /** A number that names something (a key, an id) is written plainly, others with separators and their scale. */
@@ -10,7 +12,7 @@ export function describe(column, table) {
   const number = NUMBER.test(column.type);
   const plain = table.primaryKey.includes(column.name) || IDENTIFIER.test(column.name);
   const digits = decimal ? Number(decimal[1]) : null;
-  const format = digits !== null ? new Intl.NumberFormat("en", { minimumFractionDigits: digits, maximumFractionDigits: digits }) : new Intl.NumberFormat("en", { maximumFractionDigits: 3 });
+  const format = digits !== null ? new Intl.NumberFormat("en", { minimumFractionDigits: WITHOUT_SCALE.test(column.type) ? 0 : digits, maximumFractionDigits: digits }) : new Intl.NumberFormat("en", { maximumFractionDigits: 3 });
   return { name: column.name, type: column.type, number, time: TIME.test(column.type), format: plain && digits === null ? null : format };
 }
 

@@ -75,8 +75,8 @@ export function setText(node, text) {
 export const shellWord = (text) => (/^[\w./:=@%+,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
 
 /** A command to copy. */
-export function command(text) {
-  const button = element("button", { type: "button", class: "copy", "aria-label": "Copy command" }, "Copy");
+export function command(text, label = "Copy command") {
+  const button = element("button", { type: "button", class: "copy", "aria-label": label }, "Copy");
   button.addEventListener("click", async () => {
     await navigator.clipboard.writeText(text);
     button.textContent = "Copied";

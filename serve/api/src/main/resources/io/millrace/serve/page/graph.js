@@ -6,9 +6,9 @@ import { edgeKey, layout } from "./layout.js";
 import { zoomable } from "./zoom.js";
 
 const MARGIN = 14;
-const BOX = { width: 186, height: 52, gap: 72 };
+const BOX = { width: 186, height: 52, gap: 72, space: 18 };
 // For long pipelines, whose labels would otherwise shrink too much to fit the window: the name takes two lines.
-const NARROW_BOX = { width: 138, height: 62, gap: 42, isNarrow: true };
+const NARROW_BOX = { width: 138, height: 62, gap: 42, space: 18, isNarrow: true };
 const WIDEST = 1500;
 
 const nameOf = (node) => (node.kind === "source" || node.kind === "sink" ? node.name : operatorName(node.title));
@@ -52,13 +52,13 @@ function lasting(pipeline, nowMillis) {
 function empty() {
   return element("div", { class: "empty" },
     element("p", { class: "lead" }, "No pipeline is running."),
-    element("p", {}, "Write Flink SQL that reads a topic and fills a table, then run it:"),
+    element("p", {}, "Write SQL that reads a topic and fills a table, then run it:"),
     command("./millrace run pipeline.sql"));
 }
 
 function build(pipeline, shape) {
-  const wide = layout(pipeline.nodes, pipeline.edges, BOX);
-  const plan = wide.width > WIDEST ? layout(pipeline.nodes, pipeline.edges, NARROW_BOX) : wide;
+  const wide = layout(pipeline.nodes, pipeline.edges, BOX, "sinks");
+  const plan = wide.width > WIDEST ? layout(pipeline.nodes, pipeline.edges, NARROW_BOX, "sinks") : wide;
   const width = plan.width + 2 * MARGIN;
   const height = plan.height + 2 * MARGIN;
   const root = svg("svg", { viewBox: `0 0 ${width} ${height}`, width, height, role: "list", "aria-label": `Graph of pipeline ${pipeline.name}` });

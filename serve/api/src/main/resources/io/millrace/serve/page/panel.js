@@ -1,12 +1,13 @@
 // One panel of a dashboard: its query, kept up to date, as a number, a table or a chart.
 
+import { dataGrid } from "./cells.js";
 import { address } from "./router.js";
 import { displaysOf, thresholdMark, unitText, valueText } from "./display.js";
 import { clock, count, element } from "./format.js";
 import { plot } from "./plot.js";
 import { follow, placed } from "./queries.js";
 import { zoomTo } from "./timerange.js";
-import { grid, mistake, redraw, trouble } from "./widgets.js";
+import { mistake, redraw, trouble } from "./widgets.js";
 
 const LIMITS = { number: 2, table: 1000, line: 10000, bar: 10000 };
 
@@ -76,5 +77,5 @@ function table(spec, { columns, rows }) {
     return mark["data-color"] ? element("span", mark, text) : text;
   }
   if (!rows.length) return element("p", { class: "origin" }, "No rows.");
-  return grid(spec.title, columns.map((column, index) => ({ ...column, title: displays[index].title })), rows.map((row) => row.map(cell)));
+  return dataGrid(spec.title, columns.map((column, index) => ({ ...column, title: displays[index].title })), rows.map((row) => row.map(cell)));
 }

@@ -4,7 +4,8 @@ import uPlot from "./lib/uplot.js";
 import { keyText } from "./api.js";
 import { displaysOf, hasFormat, thresholdMark, tickText, unitText, valueText } from "./display.js";
 import { element } from "./format.js";
-import { mistake, redraw } from "./widgets.js";
+import { keepFocus, mistake, redraw } from "./widgets.js";
+import { onZoneChange, wallTime, zoneOf } from "./zone.js";
 
 const MOST_CATEGORIES = 20;
 const MOST_SERIES = 8;
@@ -18,7 +19,8 @@ const cents = new Intl.NumberFormat("en", { minimumFractionDigits: 2 });
  */
 export function plot(signal, onRange = null) {
   const [area, legend, note] = [element("div"), element("div", { class: "legend" }), element("p", { class: "legend" })];
-  const root = element("div", { class: "plot" }, area, legend, note);
+  const zone = element("span");
+  const root = element("div", { class: "plot" }, area, element("div", { class: "plot-foot" }, legend, zone), note);
   const scheme = matchMedia("(prefers-color-scheme: dark)");
   let canvas = null;
   let last = null;
@@ -60,18 +62,21 @@ export function plot(signal, onRange = null) {
     });
     if (!shown.length || !isContinuous) {
       if (canvas) clear();
+      zone.replaceChildren();
       area.className = "categories";
       redraw(area, shown.length ? bars(shown, names, styles, notes) : element("p", { class: "origin" }, "No values to draw."));
       redraw(legend, ...(names.length > 1 ? names.map((name, index) => element("span", {}, element("i", { class: `hue-${index}` }), name)) : []));
     } else {
       const data = aligned(shown, names, notes);
-      const shape = JSON.stringify([spec, names, across.name, across.time, getComputedStyle(root).fontSize, scheme.matches]);
+      const { isLocal, control } = zoneOf(across);
+      const shape = JSON.stringify([spec, names, across.name, across.type, isLocal, getComputedStyle(root).fontSize, scheme.matches]);
       if (canvas?.shape === shape) {
         canvas.chart.setData(data);
       } else {
         clear();
         area.className = "canvas";
-        if (root.isConnected) canvas = { shape, chart: new uPlot(options({ type: spec.type, across, names, styles, area, legend, onRange }), data, area) };
+        keepFocus(zone, () => zone.replaceChildren(control ?? ""));
+        if (root.isConnected) canvas = { shape, chart: new uPlot(options({ type: spec.type, across, isLocal, names, styles, area, legend, onRange }), data, area) };
         canvas?.chart.root.setAttribute("role", "img");
         canvas?.chart.root.setAttribute("aria-label", `${names.join(", ")} over ${across.title}`);
       }
@@ -87,6 +92,7 @@ export function plot(signal, onRange = null) {
 
   const resizes = new ResizeObserver(() => requestAnimationFrame(refresh));
   resizes.observe(area);
+  onZoneChange(refresh, signal);
   scheme.addEventListener("change", refresh, { signal });
   signal.addEventListener("abort", () => {
     resizes.disconnect();
@@ -111,7 +117,7 @@ function pick(spec, columns) {
   return { x, ys, by };
 }
 
-/** A time without a zone is drawn as it is written, and one with a zone in UTC. */
+/** A time without a zone counts as UTC. */
 export function millis(text) {
   const time = String(text).replace(" ", "T").replace(/(T.*[+-]\d\d)$/, "$1:00");
   return Date.parse(/T[\d:.]+$/.test(time) ? `${time}Z` : time);
@@ -157,11 +163,10 @@ function bars(points, names, styles, notes) {
   }));
 }
 
-const iso = (at) => new Date(at).toISOString().replace("T", " ");
-
-function timeTicks(chart, ticks, axis, space, step) {
+function timeTicks(ticks, step, isLocal) {
+  const iso = (at) => wallTime(at, isLocal);
   const [from, to] = step >= 28 * DAY ? [0, 7] : step >= DAY ? [0, 10] : step >= 60000 ? [11, 16] : step >= 1000 ? [11, 19] : [11, 23];
-  const startsDay = (at, index) => from > 0 && (index === 0 || Math.floor(at / DAY) !== Math.floor(ticks[index - 1] / DAY));
+  const startsDay = (at, index) => from > 0 && (index === 0 || iso(at).slice(0, 10) !== iso(ticks[index - 1]).slice(0, 10));
   return ticks.map((at, index) => iso(at).slice(from, to) + (startsDay(at, index) ? `\n${iso(at).slice(0, 10)}` : ""));
 }
 
@@ -185,7 +190,7 @@ function drawThresholds(chart, thresholds, colour) {
   ctx.restore();
 }
 
-function options({ type, across, names, styles, area, legend, onRange }) {
+function options({ type, across, isLocal, names, styles, area, legend, onRange }) {
   const thresholds = styles.flatMap(({ display }) => display.thresholds ?? []).filter(({ from }) => from !== null);
   const levels = thresholds.map(({ from }) => Number(from));
   const isDraggable = Boolean(onRange && across.time);
@@ -210,7 +215,7 @@ function options({ type, across, names, styles, area, legend, onRange }) {
     height: area.clientHeight,
     padding: [size, size * (across.time ? 3.2 : 1.5), 0, 0],
     ms: 1,
-    tzDate: (at) => uPlot.tzDate(new Date(at), "Etc/UTC"),
+    tzDate: (at) => (isLocal ? new Date(at) : uPlot.tzDate(new Date(at), "Etc/UTC")),
     cursor: { y: false, drag: { x: isDraggable, setScale: false, dist: 8 } },
     hooks: {
       draw: [(chart) => drawThresholds(chart, thresholds, colour)],
@@ -222,11 +227,11 @@ function options({ type, across, names, styles, area, legend, onRange }) {
       y: { range: (chart, low, high) => (low === null ? [0, 1] : uPlot.rangeNum(Math.min(0, low, ...levels), Math.max(0, high, ...levels), 0.05, true)) },
     },
     axes: [
-      { ...axis, grid: { show: false }, size: (chart, labels) => size * (labels?.some((label) => label.includes("\n")) ? 3.6 : 2.4), space: size * (across.time ? 8 : 5), values: across.time ? timeTicks : (chart, ticks) => ticks.map(String) },
+      { ...axis, grid: { show: false }, size: (chart, labels) => size * (labels?.some((label) => label.includes("\n")) ? 3.6 : 2.4), space: size * (across.time ? 8 : 5), values: (chart, ticks, index, space, distance) => (across.time ? timeTicks(ticks, distance, isLocal) : ticks.map(String)) },
       { ...axis, grid: { stroke: colour("--line-soft"), width: 1 }, size: (chart, labels) => size * Math.max(4.2, ...(labels ?? []).map((label) => 1.2 + 0.62 * label.length)), space: size * 3, values: (chart, ticks) => ticks.map((tick) => tickText(styles[0].display, tick)) },
     ],
     series: [
-      { label: across.title, value: shownAs((x) => (across.time ? iso(x).replace(/( 00:00:00)?\.000Z$|Z$/, "") : String(x))) },
+      { label: across.title, value: shownAs((x) => (across.time ? wallTime(x, isLocal).replace(/( 00:00:00)?\.000$/, "") : String(x))) },
       ...names.map((label, index) => {
         const hue = colour(`--hue-${index}`);
         const look = type === "bar" ? { paths: sideBySide(), fill: hue, width: 0, points: { show: false } } : { width: size / 6, spanGaps: true, fill: names.length === 1 ? `${hue}1f` : undefined, points: { fill: hue, size: size / 2.4 } };

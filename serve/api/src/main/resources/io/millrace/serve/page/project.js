@@ -33,15 +33,17 @@ export function openProject({ node: chosen, search, folder, lineage }, signal) {
     requestAnimationFrame(() => details.scrollIntoView({ block: "nearest" }));
   }
 
+  // Phones change their height while they scroll.
+  addEventListener("resize", () => drawn && Math.abs(innerWidth - drawn.width) + Math.abs(innerHeight - drawn.height) > 150 && ((drawn = null), changed()), { signal });
   followProject(failure, signal);
   addView(({ status, project }) => {
     if (!status || !project) return;
     if (drawn?.project !== project || drawn.choice !== JSON.stringify(choice)) {
       const scope = scopeOf(project, choice);
       const shape = JSON.stringify([scope.graph?.nodes.map(({ id, kind }) => [id, kind]), scope.graph?.edges]);
-      const picture = drawn?.shape === shape ? drawn.picture : scope.graph?.nodes.length ? build(scope.graph, choose) : null;
+      const picture = drawn?.shape === shape ? drawn.picture : scope.graph?.nodes.length ? build(scope.graph, choose, title.clientWidth) : null;
       if (picture !== drawn?.picture) graph.replaceChildren(...(picture ? [picture.root] : []));
-      drawn = { project, choice: JSON.stringify(choice), scope, shape, picture };
+      drawn = { project, choice: JSON.stringify(choice), scope, shape, picture, width: innerWidth, height: innerHeight };
       center(picture?.boxes.get(choice.lineage)?.root);
     }
     const { scope, picture } = drawn;

@@ -3,37 +3,58 @@
 import { cut, ICONS } from "./graph.js";
 import { layout } from "./layout.js";
 import { setText, svg } from "./format.js";
-import { zoomable } from "./zoom.js";
+import { frameHeight, zoomable } from "./zoom.js";
 
-const BOX = { width: 236, height: 74, gap: 60 };
-const MARGIN = 14;
+// A graph that would have to shrink gets boxes with fewer details instead, so that its names stay readable.
+const BOXES = [
+  { width: 236, height: 74, gap: 60, space: 16, name: 22, details: [43, 61] },
+  { width: 204, height: 44, gap: 56, space: 8, name: 18, details: [35] },
+  { width: 190, height: 26, gap: 40, space: 5, name: 17, details: [] },
+];
+const SMALLEST_SCALE = 0.88;
+const MARGIN = 8;
 
-/** @param choose gets the node that the viewer selects */
-export function build({ nodes, edges }, choose) {
+function fitting(nodes, edges, room) {
+  for (const box of BOXES) {
+    const plan = layout(nodes, edges, box, "sources");
+    if (box === BOXES.at(-1) || Math.min(room / plan.width, frameHeight() / plan.height) >= SMALLEST_SCALE) return { box, plan };
+  }
+}
+
+/** Names often differ only at their end. */
+const shortened = (name, most) => (name.length > most ? cut(name, most - 10) + name.slice(-10) : name);
+
+/**
+ * @param choose gets the node that the viewer selects
+ * @param room the available width
+ */
+export function build({ nodes, edges }, choose, room) {
   const boxes = new Map();
-  // The layout moves sinks to the last column, which is wrong for one that is also read.
-  const plan = layout(nodes.map((node) => (node.kind === "sink" && edges.some((edge) => edge.from === node.id) ? { ...node, kind: "table" } : node)), edges, BOX);
+  const { box, plan } = fitting(nodes, edges, room);
   const [width, height] = [plan.width + 2 * MARGIN, plan.height + 2 * MARGIN];
+  const lines = plan.edges.map(({ edge, path }) => ({ ...edge, root: svg("path", { class: "edge link", d: path }) }));
+  const highlight = (id) => lines.forEach(({ from, to, root }) => root.classList.toggle("near", from === id || to === id));
   for (const node of nodes) {
     const at = plan.nodes.get(node.id);
-    const [title, first, second] = [svg("title"), svg("text", { class: "node-detail", x: 12, y: 43 }), svg("text", { class: "node-detail", x: 12, y: 61 })];
-    const light = svg("circle", { cx: BOX.width - 15, cy: 18, r: 4.5 });
+    const [title, details] = [svg("title"), box.details.map((y) => svg("text", { class: "node-detail", x: 12, y }))];
+    const light = svg("circle", { cx: box.width - 13, cy: box.name - 4, r: 4.5 });
     const root = svg("g", { class: `node ${node.kind}`, role: "button", tabindex: "0", transform: `translate(${at.x} ${at.y})` },
-      title, svg("rect", { class: "box", width: BOX.width, height: BOX.height, rx: 10 }), svg("path", { class: "icon", d: ICONS[node.kind], transform: "translate(17 18)" }),
-      svg("text", { class: "node-name", x: 30, y: 22 }, cut(node.name, 26)), light, first, second);
+      title, svg("rect", { class: "box", width: box.width, height: box.height, rx: 8 }), svg("path", { class: "icon", d: ICONS[node.kind], transform: `translate(17 ${box.name - 4})` }),
+      svg("text", { class: "node-name", x: 30, y: box.name }, shortened(node.name, Math.floor((box.width - 48) / 7))), light, ...details);
     root.addEventListener("click", () => choose(node));
     root.addEventListener("keydown", (event) => (event.key === "Enter" || event.key === " ") && (event.preventDefault(), choose(node)));
-    boxes.set(node.id, { root, title, light, first, second });
+    for (const type of ["pointerenter", "focus"]) root.addEventListener(type, () => highlight(node.id));
+    for (const type of ["pointerleave", "blur"]) root.addEventListener(type, () => highlight(null));
+    boxes.set(node.id, { root, title, light, details, letters: Math.floor(box.width / 6.5) });
   }
-  const world = svg("g", { transform: `translate(${MARGIN} ${MARGIN})` }, ...plan.edges.map(({ path }) => svg("path", { class: "edge link", d: path })), ...[...boxes.values()].map((box) => box.root));
+  const world = svg("g", { transform: `translate(${MARGIN} ${MARGIN})` }, ...[...lines, ...boxes.values()].map((part) => part.root));
   return { boxes, root: zoomable(svg("svg", { viewBox: `0 0 ${width} ${height}`, width, height, role: "group", "aria-label": "Graph of the project" }, world)) };
 }
 
 export function refresh(box, { node, tone, health, freshness, size }, isChosen) {
-  const first = tone === "good" ? freshness : health;
-  setText(box.first, cut(first, 36));
-  setText(box.second, cut(size, 36));
-  setText(box.title, `${node.name}: ${node.kind}. ${first}. ${size}`);
+  const facts = [tone === "good" ? freshness : health, size];
+  box.details.forEach((detail, index) => setText(detail, cut(facts[index], box.letters)));
+  setText(box.title, `${node.name}: ${node.kind}. ${facts.join(". ")}`);
   box.light.setAttribute("class", `light ${tone}`);
   box.root.setAttribute("aria-pressed", isChosen);
 }

@@ -13,9 +13,9 @@ export function signature(user) {
   return [user ? null : field("Your name", name), field("Comment (optional)", input("comment", "", { maxlength: 1000 }))];
 }
 
-/** @param alert what it is about; null to choose a table */
-export function askSilence(alert, desk) {
-  const sources = alert ? [alert.source] : [...(state.status?.tables ?? []).filter((table) => table.alert).map((table) => table.name), "millrace.objective"];
+/** @param alert what it is about; null for all of a source, or to choose one */
+export function askSilence(alert, desk, only = alert?.source) {
+  const sources = only ? [only] : [...(state.status?.tables ?? []).filter((table) => table.alert).map((table) => table.name), "millrace.objective"];
   const scopes = [
     alert && [`This alert: ${alert.title}`, { source: alert.source, labels: alert.labels }],
     alert && Object.keys(alert.group).length && [`Its group: ${Object.values(alert.group).join(", ")}`, { source: alert.source, labels: alert.group }],

@@ -1,5 +1,6 @@
 // A query over the served tables, with its rows and a chart. The query is in the address, so it can be passed on.
 
+import { dataGrid } from "./cells.js";
 import { csvOf, keyText } from "./api.js";
 import { addView } from "./store.js";
 import { address, amend, remember } from "./router.js";
@@ -8,7 +9,7 @@ import { quoted, sqlEditor } from "./editor.js";
 import { follow } from "./queries.js";
 import { askToSave } from "./save.js";
 import { clock, duration, element, setText } from "./format.js";
-import { button, card, empty, form, grid, head, input, pairs, plural, redraw, trouble } from "./widgets.js";
+import { button, card, empty, form, head, input, pairs, plural, redraw, trouble } from "./widgets.js";
 
 const LIMIT = 1000;
 const REFRESH_MILLIS = 2000;
@@ -96,7 +97,7 @@ function result(sql, parameters, isLive, failure, signal) {
     texts = answer.rows.map((row) => row.map((value, index) => (value === null ? null : keyText(row, index))));
     setText(size, `${answer.truncated ? `The first ${plural(texts.length, "row")}; there are more` : plural(texts.length, "row")} · as of ${clock(answer.atMillis)}`);
     redraw(notices, ...(answer.warnings ?? []).map((warning) => element("p", { class: "notice", role: "status" }, warning)));
-    redraw(rows, texts.length ? grid("Result", columns, texts.map((row) => row.map((text) => text ?? element("span", { class: "origin" }, "NULL")))) : empty("No rows."));
+    redraw(rows, texts.length ? dataGrid("Result", columns, texts.map((row) => row.map((text) => text ?? element("span", { class: "origin" }, "NULL")))) : empty("No rows."));
     figure.show(columns, answer.rows);
   }
 

@@ -4,6 +4,7 @@ import { addOverview, changed, shownPipeline, shownTable, state } from "./store.
 import { connect } from "./live.js";
 import { address, asked, remember } from "./router.js";
 import { keyText } from "./api.js";
+import { cellValue, clippedClass } from "./cells.js";
 import { columnText, describe } from "./columns.js";
 import { command, count, element, eventTime, rate, setText, shellWord, short } from "./format.js";
 
@@ -124,7 +125,7 @@ function buildGrid(table) {
   });
   const body = element("tbody");
   const scroll = element("div", { class: "grid-scroll", tabindex: "0", role: "region", "aria-label": `Rows of ${table.name}` },
-    element("table", { class: "grid" }, element("thead", {}, element("tr", {}, ...heads)), body));
+    element("table", { class: "grid data" }, element("thead", {}, element("tr", {}, ...heads)), body));
   const call = command(`curl ${shellWord(`${location.origin}/api/tables/${encodeURIComponent(table.name)}?limit=10`)}`);
   const download = element("a", { class: "more", href: `/api/tables/${encodeURIComponent(table.name)}?$format=csv&limit=all`, download: `${table.name}.csv`, title: "All rows of the table" }, "Download CSV");
   const root = element("div", {}, scroll, element("div", { class: "call" }, call, download));
@@ -182,7 +183,7 @@ function historyLink(table, row) {
 function newRow(grid, light, link) {
   const cells = grid.columns.map((column) => element("td", { class: column.number ? "number" : null }));
   if (link) cells[0].append(link);
-  return { root: element("tr", { class: light ? "new" : null }, ...cells), cells };
+  return { root: element("tr", { class: light ? "new" : null }, ...cells), cells, link };
 }
 
 function fill(grid, entry, row, light) {
@@ -190,7 +191,8 @@ function fill(grid, entry, row, light) {
     const cell = entry.cells[index];
     const value = columnText(column, row[column.name]);
     if (cell.textContent === value) return;
-    (cell.firstElementChild ?? cell).textContent = value;
+    if (index === 0 && entry.link) Object.assign(entry.link, { textContent: value, className: `row-link ${column.number ? "" : clippedClass(value)}` });
+    else cell.replaceChildren(cellValue(column, value));
     if (light) {
       // Two equal animations under two names: switching between them starts the light anew without a forced layout.
       cell.className = `${column.number ? "number " : ""}${cell.classList.contains("lit") ? "lit-again" : "lit"}`;
@@ -203,8 +205,8 @@ const sourceTopic = () => shownPipeline()?.sources[0]?.topic ?? "events";
 function noTables() {
   return element("div", { class: "empty" },
     element("p", { class: "lead" }, "No table is served yet."),
-    element("p", {}, "A table with the served connector appears here as soon as its pipeline starts:"),
-    command("CREATE TABLE revenue (\n  country STRING, revenue DECIMAL(12, 2),\n  PRIMARY KEY (country) NOT ENFORCED\n) WITH ('connector' = 'served');"));
+    element("p", {}, "A materialized view appears here as soon as its pipeline starts:"),
+    command("CREATE MATERIALIZED VIEW revenue AS\nSELECT country, SUM(amount) AS revenue FROM orders GROUP BY country;"));
 }
 
 function noRows() {

@@ -1,4 +1,4 @@
-// The time range of a dashboard: its control, and the parameters $from and $to. Times are in UTC, as in the charts.
+// The time range of a dashboard: its control, and the parameters $from and $to. Times are in UTC.
 
 import { amend } from "./router.js";
 import { serverNow } from "./store.js";

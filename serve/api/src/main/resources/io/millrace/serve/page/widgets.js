@@ -27,10 +27,10 @@ export function form(className, submit, ...children) {
 }
 
 /** @param columns each with a name, and optionally: title, to show instead; number, to align it right; sorted, for aria-sort */
-export function grid(label, columns, rows) {
+export function grid(label, columns, rows, className = "grid") {
   const align = (index) => (columns[index].number ? "number" : null);
   return element("div", { class: "grid-scroll", tabindex: "0", role: "region", "aria-label": label, "data-focus": label },
-    element("table", { class: "grid" },
+    element("table", { class: className },
       element("thead", {}, element("tr", {}, ...columns.map((column, index) => element("th", { scope: "col", class: align(index), title: column.type, "aria-sort": column.sorted }, column.title ?? column.name)))),
       element("tbody", {}, ...rows.map((cells) => element("tr", {}, ...cells.map((cell, index) => element("td", { class: align(index) }, cell)))))));
 }

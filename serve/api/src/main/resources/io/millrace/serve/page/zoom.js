@@ -6,22 +6,29 @@ import { button } from "./widgets.js";
 const STEP = 1.4;
 const LARGEST = 2.5;
 // A graph that is too tall scrolls instead of shrinking until its text cannot be read.
-const SMALLEST_FOR_HEIGHT = 0.7;
+const SMALLEST_FOR_HEIGHT = 0.6;
+// The page's heading and toolbars take the rest of the window.
+const ABOVE = 250;
+const LOWEST = 320;
+const FRAME_HEIGHT = `max(100vh - ${ABOVE}px, ${LOWEST}px)`;
+
+export const frameHeight = () => Math.max(innerHeight - ABOVE, LOWEST);
 
 /** @param image an SVG element with a viewBox, width and height */
 export function zoomable(image) {
   const [width, height] = ["width", "height"].map((name) => Number(image.getAttribute(name)));
   const frame = element("div", { class: "zoom-frame" }, image);
+  frame.style.maxHeight = `calc(${FRAME_HEIGHT} + 2px)`;
 
   function fit() {
-    image.style.width = `min(100%, ${width}px, max(${(70 * width) / height}vh, ${SMALLEST_FOR_HEIGHT * width}px))`;
+    image.style.width = `min(100%, ${width}px, max(${FRAME_HEIGHT} * ${width / height}, ${SMALLEST_FOR_HEIGHT * width}px))`;
   }
 
   /** Keeps the point at x and y of the window where it is. */
   function zoom(factor, x, y) {
     const [before, outer] = [image.getBoundingClientRect(), frame.getBoundingClientRect()];
     const wanted = Math.min(before.width * factor, width * LARGEST);
-    if (wanted <= Math.min(outer.width, width, Math.max((0.7 * innerHeight * width) / height, SMALLEST_FOR_HEIGHT * width)) + 1) return fit();
+    if (wanted <= Math.min(outer.width, width, Math.max((frameHeight() * width) / height, SMALLEST_FOR_HEIGHT * width)) + 1) return fit();
     [x, y] = [x ?? outer.left + outer.width / 2, y ?? outer.top + outer.height / 2];
     image.style.width = `${wanted}px`;
     const after = image.getBoundingClientRect();
