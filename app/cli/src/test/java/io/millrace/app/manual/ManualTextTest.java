@@ -241,7 +241,7 @@ class ManualTextTest {
                     .as(page.name())
                     .isEmpty();
             assertThat(page.blocks()).allMatch(block -> block.language()
-                    .matches("sql|sh|console|yaml|text|json|xml|java|ini|dockerfile|jinja"));
+                    .matches("sql|sh|console|yaml|text|json|xml|java|ini|python|dockerfile|jinja"));
         }
     }
 
