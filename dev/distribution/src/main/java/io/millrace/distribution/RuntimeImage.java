@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 
 /** A Java with what the program needs of it, made from the newest JDK beside the one that runs. */
 final class RuntimeImage {
-    /** All of Java SE, and what libraries look for by name: other text encodings, Kerberos, zip files, tools for whoever looks into it. */
+    /** All of Java SE, the compiler for functions, and what libraries look for by name: other text encodings, Kerberos, zip files, tools for whoever looks into it. */
     private static final String MODULES =
-            "java.se,jdk.unsupported,jdk.charsets,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,"
+            "java.se,jdk.unsupported,jdk.charsets,jdk.compiler,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,"
                     + "jdk.localedata,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.security.jgss,jdk.zipfs";
 
     private final Path jdk;

@@ -93,6 +93,9 @@ class PackageContentsIT {
         }
         assertThat(describedJars).isEqualTo(jars);
         assertThat(others.contains("openjdk")).isEqualTo(names.contains("runtime/bin/java"));
+        assertThat(names.contains("runtime/bin/javac"))
+                .as("the compiler for functions")
+                .isEqualTo(names.contains("runtime/bin/java"));
         assertThat(others.contains("libc6")).isEqualTo(file.toString().endsWith("-image.tar"));
         assertThat(texts.get(ThirdPartyNotices.FILE))
                 .contains(

@@ -62,7 +62,7 @@ final class JavaSources {
             throw SourceFunctions.error(
                     statement,
                     "The Java in " + System.getProperty("java.home") + " has no compiler",
-                    "Install a JDK and set JAVA_HOME, or put the compiled jar into lib/.");
+                    "Install a JDK and set MILLRACE_JAVA_HOME, or put the compiled jar into lib/.");
         }
         List<Source> units = sources.files().keySet().stream()
                 .filter(path -> path.endsWith(".java"))
