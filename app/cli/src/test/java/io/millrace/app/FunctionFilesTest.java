@@ -168,7 +168,7 @@ class FunctionFilesTest {
                 assertThat(ClientWorkTest.run(olga, create.formatted("("))).contains("SyntaxError");
                 for (int step = 1; step <= 2; step++) {
                     assertThat(ClientWorkTest.run(olga, create.formatted(step))).isEmpty();
-                    assertThat(ClientWorkTest.run(walt, "SELECT f(40)")).isEqualTo("4" + step);
+                    assertThat(ClientWorkTest.run(olga, "SELECT f(40)")).isEqualTo("4" + step);
                 }
                 assertThat(ClientWorkTest.run(olga, "DROP FUNCTION f")).isEmpty();
             }

@@ -1,7 +1,5 @@
 package io.millrace.base;
 
-import io.millrace.data.ErrorCode;
-import io.millrace.data.MillraceException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -49,11 +47,7 @@ public record CodeArchive(String digest, String zip) {
                 files.put(entry.getName(), in.readAllBytes());
             }
         } catch (IOException e) {
-            throw new MillraceException(
-                    ErrorCode.DATA,
-                    "The stored code of a function is damaged: " + e,
-                    "Restore the pipeline's folder from a backup.",
-                    e);
+            throw new UncheckedIOException("The stored code of a function is damaged", e);
         }
         return files;
     }
@@ -67,11 +61,7 @@ public record CodeArchive(String digest, String zip) {
                     AtomicFile.write(jar, bytes());
                 }
             } catch (IOException e) {
-                throw new MillraceException(
-                        ErrorCode.IO,
-                        "The code of a function cannot be written to " + jar + ": " + e,
-                        "Free space in the temporary folder.",
-                        e);
+                throw new UncheckedIOException("Cannot write to " + jar, e);
             }
         }
         return jar;

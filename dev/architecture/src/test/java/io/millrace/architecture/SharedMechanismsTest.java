@@ -149,6 +149,7 @@ class SharedMechanismsTest {
                 .containsOnly(
                         "CatalogOutline", // shows the option on the page, for SQL that may have no plan
                         "ClusterJar", // looks up any connector's factory
+                        "FeedPasswords", // looks up any connector
                         "FlinkDeployer", // stores the option
                         "ForeignServer", // looks up any connector of a server
                         "FlinkPlan", // replaces Flink's own kafka and filesystem factories

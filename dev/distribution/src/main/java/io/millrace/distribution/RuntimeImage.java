@@ -26,10 +26,11 @@ final class RuntimeImage {
         this.folder = folder;
     }
 
-    /** Takes the one that is there from an earlier build with the same JDK. */
+    /** Takes the one that is there from an earlier build with the same JDK and modules. */
     static RuntimeImage make(Path target) throws IOException {
         Path jdk = newestJdk();
-        RuntimeImage image = new RuntimeImage(jdk, target.resolve("runtime-" + version(jdk)));
+        RuntimeImage image = new RuntimeImage(
+                jdk, target.resolve("runtime-" + version(jdk) + "-" + Integer.toHexString(MODULES.hashCode())));
         if (!Files.exists(image.folder)) {
             Path making = target.resolve("runtime-in-the-making");
             FileTrees.delete(making);

@@ -18,10 +18,11 @@ final class LibraryScenarios {
 
     static void javaFunctions(ScenarioRun run) throws Exception {
         saveSources(run, "java");
-        run.deploy("browsers", run.next());
+        String broker = run.session().place().broker();
+        run.deploy("browsers", run.next().replace("${BROKER}", broker));
         Files.writeString(Path.of("tests/browsers.sql"), run.next().text());
         ManualExample test = run.next();
-        run.deploy("parcels", run.next());
+        run.deploy("parcels", run.next().replace("${BROKER}", broker));
         Files.writeString(Path.of("tests/parcels.sql"), run.next().text());
 
         assertThat(run.shell(test).lines())
