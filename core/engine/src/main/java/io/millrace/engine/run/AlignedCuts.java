@@ -51,6 +51,8 @@ final class AlignedCuts {
     private volatile @Nullable Cut goal;
 
     private long goalSinceMillis;
+    private @Nullable Cut lastCut;
+    private long lastCutEpoch;
     private boolean hasSubscribed;
     private boolean isAtPoint;
     private boolean hasCaughtUp;
@@ -211,6 +213,8 @@ final class AlignedCuts {
     /** What is to be done, on the commit thread, when the sinks have acknowledged an epoch. */
     Runnable onCommit(Cut cut, long epoch, List<Dataflow.SinkTime> times) {
         cut.setEpoch(epoch);
+        lastCut = cut;
+        lastCutEpoch = epoch;
         return () -> publish(new Commit(cut, epoch, times), false);
     }
 
@@ -232,6 +236,14 @@ final class AlignedCuts {
         onCommit(cut, lastEpoch, last.times()).run();
         feeds.wakeReaders();
         return true;
+    }
+
+    /** An epoch without input leaves the pipeline at its last cut. The point must name it, since a snapshot can replace the earlier records. */
+    void extendLastCut(long epoch) {
+        if (lastCut != null && lastCutEpoch == epoch - 1) {
+            lastCut.setEpoch(epoch);
+            lastCutEpoch = epoch;
+        }
     }
 
     /** Publishes the last point again if a new version's tables have become visible since. */

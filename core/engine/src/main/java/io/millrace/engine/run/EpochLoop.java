@@ -324,6 +324,7 @@ public final class EpochLoop implements AutoCloseable {
                     List.of(),
                     null,
                     rows);
+            cuts.extendLastCut(epoch);
             if (!rows.isEmpty()) {
                 committer.flush(); // a replay does not repeat corrections, so they have to be safe before the release
             }

@@ -165,6 +165,14 @@ final class OrdinaryCuts {
         return cuts == null || cut == null ? () -> {} : cuts.onCommit(cut, epoch, times);
     }
 
+    /** See {@link AlignedCuts#extendLastCut}. */
+    void extendLastCut(long epoch) {
+        AlignedCuts cuts = aligned;
+        if (cuts != null) {
+            cuts.extendLastCut(epoch);
+        }
+    }
+
     /** See {@link AlignedCuts#publishIfUnchanged}. */
     boolean publishIfUnchanged(AlignedCuts.Step step, long lastEpoch) {
         AlignedCuts cuts = aligned;
