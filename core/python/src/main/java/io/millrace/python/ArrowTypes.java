@@ -12,6 +12,7 @@ import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.VarBinaryType;
 import org.apache.flink.table.types.logical.VarCharType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 
 /**
  * The SQL types that a Python function can have. Timestamps travel as microseconds. A map travels as a list of keys and values, since
@@ -44,6 +45,18 @@ public final class ArrowTypes {
                                 .toList());
             default -> type.copy(true);
         };
+    }
+
+    public static List<LogicalType> parametersOf(PythonFunction function) {
+        return function.parameters().stream().map(ArrowTypes::parse).toList();
+    }
+
+    public static LogicalType resultOf(PythonFunction function) {
+        return parse(function.result());
+    }
+
+    private static LogicalType parse(String type) {
+        return LogicalTypeParser.parse(type, ArrowTypes.class.getClassLoader());
     }
 
     /** A key of {@code TYPES} in {@code millrace_values.py}, and its arguments. */

@@ -47,8 +47,8 @@ public final class PythonCaller implements AutoCloseable {
     public PythonCaller(String name, PythonFunction function, PythonLimits limits) {
         this.name = name;
         this.module = function.module();
-        this.parameters = function.parameterTypes();
-        this.result = function.resultType();
+        this.parameters = ArrowTypes.parametersOf(function);
+        this.result = ArrowTypes.resultOf(function);
         this.timeout = limits.timeout();
         this.request = Json.mapper()
                 .valueToTree(Map.of(

@@ -1,11 +1,9 @@
 package io.millrace.python;
 
 import java.util.List;
-import org.apache.flink.table.types.logical.LogicalType;
-import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 
 /**
- * A function of a module, with its SQL signature. Stored with a plan, as JSON.
+ * A function of a module, with its SQL signature. Stored with a plan, as JSON; reading that must load no class of Flink.
  *
  * @param name in Python
  * @param parameters their types, in Flink SQL
@@ -14,13 +12,6 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
  */
 public record PythonFunction(
         PythonModule module, String name, List<String> parameters, String result, boolean isStrict) {
-    public List<LogicalType> parameterTypes() {
-        return parameters.stream().map(PythonFunction::type).toList();
-    }
-
-    public LogicalType resultType() {
-        return type(result);
-    }
 
     /** Changes with everything that the results depend on, apart from the interpreter and its packages. */
     public String fingerprint() {
@@ -34,9 +25,5 @@ public record PythonFunction(
                         result,
                         isStrict)
                 .toString();
-    }
-
-    private static LogicalType type(String text) {
-        return LogicalTypeParser.parse(text, PythonFunction.class.getClassLoader());
     }
 }

@@ -31,6 +31,7 @@ import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.spec.JoinType;
+import io.millrace.python.ArrowTypes;
 import io.millrace.python.PythonCaller;
 import io.millrace.python.PythonFunction;
 import io.millrace.python.PythonLimits;
@@ -98,7 +99,7 @@ public final class PythonOperator implements StatelessOperator {
         }
         List<Expression> operands = new ArrayList<>();
         List<Expression> arguments = Operands.overInput(call.call());
-        for (LogicalType type : function.parameterTypes()) {
+        for (LogicalType type : ArrowTypes.parametersOf(function)) {
             Expression argument = arguments.get(operands.size());
             operands.add(
                     LogicalTypeCasts.supportsAvoidingCast(argument.type(), type)
@@ -111,7 +112,7 @@ public final class PythonOperator implements StatelessOperator {
         Setup setup = new Setup(
                 call,
                 function,
-                function.resultType(),
+                ArrowTypes.resultOf(function),
                 PythonLimits.of(compiler.functions().config()),
                 compiler.compileCalc(inputType, operands, null),
                 join,

@@ -13,6 +13,7 @@ import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
+import io.millrace.python.ArrowTypes;
 import io.millrace.python.PythonFunction;
 import io.millrace.python.PythonLimits;
 import io.millrace.rewrite.FlinkEnvironment;
@@ -83,7 +84,7 @@ public final class SourceFunctions {
         flink.functions()
                 .registerTemporarySystemFunction(
                         name,
-                        new PythonDeclaration(name, defined.function().parameterTypes(), signature.result())
+                        new PythonDeclaration(name, ArrowTypes.parametersOf(defined.function()), signature.result())
                                 .asFunction(signature.isTable()),
                         false);
         python.put(name, defined.function());
