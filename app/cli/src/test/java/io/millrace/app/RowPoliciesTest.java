@@ -100,6 +100,9 @@ class RowPoliciesTest {
             KafkaClients clients = KafkaClients.of(broker.bootstrapServers(), "test");
             try (var producer =
                     clients.producer(ProducerProfile.BULK, new StringSerializer(), new StringSerializer())) {
+                producer.send(TableCatalog.entry(
+                                TableDescriptor.appendOnly("gone", table.columns(), "gone"), List.of()))
+                        .get();
                 producer.send(TableCatalog.entry(table, null)).get();
             }
             Publisher publisher = new Publisher(broker.bootstrapServers(), null, List::of, () -> policies);
@@ -108,6 +111,10 @@ class RowPoliciesTest {
                                         clients, TableCatalog.TOPIC, "old".getBytes(StandardCharsets.UTF_8))
                                 .orElseThrow())
                         .has("policies"));
+                assertThat(CompactedTopic.latest(clients, TableCatalog.TOPIC, "gone".getBytes(StandardCharsets.UTF_8))
+                                .orElseThrow())
+                        .asString(StandardCharsets.UTF_8)
+                        .contains("policies");
             }
         }
     }

@@ -132,7 +132,9 @@ public final class Publisher implements AutoCloseable {
             }
         }
         if (!current.byTable().equals(publishedPolicies.byTable())) {
-            inherited(now)
+            // A table that has left the project, together with its policies, must not become readable by that.
+            inherited(now).stream()
+                    .filter(table -> current.byTable().containsKey(table.name()))
                     .forEach(table -> changes.add(
                             TableCatalog.entry(table, current.byTable().get(table.name()))));
         }
