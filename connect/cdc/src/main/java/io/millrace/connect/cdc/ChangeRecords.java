@@ -71,7 +71,7 @@ final class ChangeRecords {
     private final DatabaseJson form = new DatabaseJson();
     private final Catalog catalog;
 
-    /** Null if no values are omitted, or the rows are those of a fill, which may be newer than the log. */
+    /** Null if no values are omitted, or the rows are those of a backfill, which may be newer than the log. */
     private final @Nullable RecentRows recent;
 
     ChangeRecords(Catalog catalog, boolean isOfLog) {

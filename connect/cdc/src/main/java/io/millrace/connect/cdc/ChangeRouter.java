@@ -26,7 +26,7 @@ final class ChangeRouter implements AutoCloseable {
     private final ChangeRecords form;
 
     /** Null for the stream's own log. */
-    private final @Nullable Fill fill;
+    private final @Nullable Backfill backfill;
 
     private final Map<String, List<StreamTable>> byName = new HashMap<>();
 
@@ -34,13 +34,13 @@ final class ChangeRouter implements AutoCloseable {
     private final Map<StreamTable, NetChanges> netChanges = new HashMap<>();
 
     ChangeRouter(
-            StreamState state, TableChecks checks, Catalog catalog, List<StreamTable> tables, @Nullable Fill fill) {
+            StreamState state, TableChecks checks, Catalog catalog, List<StreamTable> tables, @Nullable Backfill backfill) {
         this.state = state;
         this.checks = checks;
         this.catalog = catalog;
         this.tables = tables;
-        this.form = new ChangeRecords(catalog, fill == null);
-        this.fill = fill;
+        this.form = new ChangeRecords(catalog, backfill == null);
+        this.backfill = backfill;
     }
 
     ChangeRecords form() {
@@ -55,7 +55,7 @@ final class ChangeRouter implements AutoCloseable {
     }
 
     boolean isActive(StreamTable table) {
-        return fill == null ? table.takesChanges() : fill.equals(table.fill);
+        return backfill == null ? table.takesChanges() : backfill.equals(table.backfill);
     }
 
     void apply(SourceRecord record, RecordKind kind) throws Exception {
@@ -77,7 +77,7 @@ final class ChangeRouter implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality") // comparing the fields would cost as much as converting the row
     private void applyRow(StreamTable table, String name, Struct change) throws Exception {
         Struct row = change.getStruct(change.get("after") == null ? "before" : "after");
-        Schema before = row == null ? null : table.rowSchemas.put(fill == null ? name : "fill " + name, row.schema());
+        Schema before = row == null ? null : table.rowSchemas.put(backfill == null ? name : "backfill " + name, row.schema());
         if (row != null && before != row.schema()) {
             form.forgetRows();
             if (before != null
@@ -113,7 +113,7 @@ final class ChangeRouter implements AutoCloseable {
     private void count(StreamTable table, KeylessRows rows, Struct change) throws IOException {
         Struct before = change.getStruct("before");
         Struct after = change.getStruct("after");
-        if (fill != null) {
+        if (backfill != null) {
             rows.see(form.byContent(table, change, after));
             return;
         }
@@ -168,7 +168,7 @@ final class ChangeRouter implements AutoCloseable {
             for (StreamTable table : tables) {
                 // A waiting table is not active, but its horizon has to move behind the change.
                 boolean isRead =
-                        isActive(table) || (fill == null && table.isStreamed && table.phase() == Phase.WAITING);
+                        isActive(table) || (backfill == null && table.isStreamed && table.phase() == Phase.WAITING);
                 if (isRead && (changesAny || (names != null && names.stream().anyMatch(table::matches)))) {
                     checks.startOver(table, change.reason());
                 }
@@ -177,7 +177,7 @@ final class ChangeRouter implements AutoCloseable {
     }
 
     private void add(StreamTable table, @Nullable String name, FeedEvent event) throws InterruptedException {
-        if (fill == null) {
+        if (backfill == null) {
             table.addChange(event);
         } else {
             table.addFilled(name, event);
@@ -234,7 +234,7 @@ final class ChangeRouter implements AutoCloseable {
                 table.topic,
                 headers -> name.equals(ChangeRecords.table(headers)),
                 key -> add(table, name, new FeedEvent(key, null, timeMillis, Map.of())));
-        if (fill == null) {
+        if (backfill == null) {
             table.markTruncated(name);
         }
     }
@@ -251,7 +251,7 @@ final class ChangeRouter implements AutoCloseable {
                                         + ", so it cannot read the table's changes",
                                 "Millrace's log has the statement. Read the table with 'connector' = 'jdbc' instead."));
                 checks.leave(table);
-            } else if (fill == null ? table.isStreamed : isActive(table)) {
+            } else if (backfill == null ? table.isStreamed : isActive(table)) {
                 throw new LogLostException("Debezium cannot parse a statement that changed " + unparsed);
             }
         }

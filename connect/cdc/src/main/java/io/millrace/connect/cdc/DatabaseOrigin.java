@@ -207,7 +207,7 @@ final class DatabaseOrigin implements FeedOrigin {
         });
     }
 
-    private static @Nullable Start begin(Fill.Context stream, StreamTable table, LogCursor cursor) throws Exception {
+    private static @Nullable Start begin(Backfill.Context stream, StreamTable table, LogCursor cursor) throws Exception {
         if (isCurrent(table)) {
             stream.checks().inspect(table);
         }
@@ -220,7 +220,7 @@ final class DatabaseOrigin implements FeedOrigin {
         return new Start(
                 stream.database(),
                 new ChangeRecords(stream.catalog(), false),
-                Fill.settings(stream, List.of(table)),
+                Backfill.settings(stream, List.of(table)),
                 table,
                 copy,
                 table.restarts,
@@ -244,7 +244,7 @@ final class DatabaseOrigin implements FeedOrigin {
             RowPace pace)
             throws Exception {
         boolean canResume = CopyByKey.isResumable(config);
-        UnscannedTables unscanned = Fill.unscanned(config, List.of(start.table()));
+        UnscannedTables unscanned = Backfill.unscanned(config, List.of(start.table()));
         Semaphore hasRecords = new Semaphore(0);
         long endNanos = System.nanoTime() + QUERY_TIME.toNanos();
         try (DebeziumReader reader =
@@ -301,7 +301,7 @@ final class DatabaseOrigin implements FeedOrigin {
         }
 
         @Override
-        public @Nullable String attempt(Fill.Context stream, StreamTable table, LogCursor cursor) throws Exception {
+        public @Nullable String attempt(Backfill.Context stream, StreamTable table, LogCursor cursor) throws Exception {
             if (position < 0) {
                 stream.checks().inspect(table); // a rewrite that the next check would notice is no difference
                 position = stream.catalog().markLog(cursor.position());

@@ -43,8 +43,8 @@ final class DatabaseStream implements AutoCloseable {
     private final Runnable onConnected;
     private final Semaphore hasRecords = new Semaphore(0);
     private final StreamRequests requests;
-    private final Fill.Context context;
-    private final Fills fills;
+    private final Backfill.Context context;
+    private final Backfills backfills;
     private final CommitWaits waits;
 
     // Run state.
@@ -81,8 +81,8 @@ final class DatabaseStream implements AutoCloseable {
         this.checks = checks;
         this.onConnected = onConnected;
         this.requests = requests;
-        this.context = new Fill.Context(database, catalog, state, checks, hasRecords::release);
-        this.fills = new Fills(context);
+        this.context = new Backfill.Context(database, catalog, state, checks, hasRecords::release);
+        this.backfills = new Backfills(context);
         this.waits = new CommitWaits(state.log);
         state.log.onSyncRequest(hasRecords::release);
     }
@@ -103,7 +103,7 @@ final class DatabaseStream implements AutoCloseable {
             }
             hasRecords.drainPermits();
             boolean isBusy = log != null && readLog(log);
-            isBusy |= fills.apply();
+            isBusy |= backfills.apply();
             if (log != null && hasConnected) {
                 measureLag(log.cursor());
                 advanceTables(log.cursor());
@@ -251,7 +251,7 @@ final class DatabaseStream implements AutoCloseable {
             } else if (table.phase() == Phase.WAITING && table.selection.copies()) {
                 beginCopy(table);
             } else if (table.keyless != null && !table.keyless.endRound(state)) {
-                table.fillDueNanos = System.nanoTime() + RESCAN_PAUSE_NANOS;
+                table.backfillDueNanos = System.nanoTime() + RESCAN_PAUSE_NANOS;
                 beginCopy(table);
             } else {
                 table.enter(Phase.CURRENT);
@@ -269,7 +269,7 @@ final class DatabaseStream implements AutoCloseable {
         table.copy = new StreamTable.Copy(state.log.end(table.topic), Map.of(), state.log.isEmpty(table.topic));
     }
 
-    /** Sets the horizons that are missing, and starts fills. */
+    /** Sets the horizons that are missing, and starts backfills. */
     private void advanceTables(LogCursor cursor) throws Exception {
         boolean looksForWriters = System.nanoTime() - writersDueNanos >= 0;
         if (looksForWriters) {
@@ -280,7 +280,7 @@ final class DatabaseStream implements AutoCloseable {
         for (StreamTable table : state.tables()) {
             boolean isRead = isPublished(table) && !table.readers.isEmpty();
             Phase phase = table.phase();
-            if (!table.isStreamed || table.horizon != StreamTable.NO_HORIZON || table.fill != null) {
+            if (!table.isStreamed || table.horizon != StreamTable.NO_HORIZON || table.backfill != null) {
                 continue;
             }
             if (phase == Phase.CATCHING_UP) {
@@ -314,10 +314,10 @@ final class DatabaseStream implements AutoCloseable {
         if (!cursor.isInTransaction()) {
             passHorizons(state.tables(), cursor.position());
         }
-        fills.start(unfilled);
+        backfills.start(unfilled);
     }
 
-    /** The changes that a transaction made before its table was published are not in the log, so a fill has to see them. */
+    /** The changes that a transaction made before its table was published are not in the log, so a backfill has to see them. */
     private boolean haveWritersEnded(StreamTable table, boolean looks) throws SQLException {
         Set<String> awaited = table.writers;
         if (awaited == null || (looks && !awaited.isEmpty())) {
@@ -370,7 +370,7 @@ final class DatabaseStream implements AutoCloseable {
             log.reader().stop();
         }
         try {
-            fills.close();
+            backfills.close();
         } finally {
             stopLog();
         }

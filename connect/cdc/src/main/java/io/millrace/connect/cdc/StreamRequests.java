@@ -22,7 +22,7 @@ final class StreamRequests implements AutoCloseable {
     interface Request<T> {
         /** Called until it returns a result. An exception fails the stream. */
         @Nullable
-        T attempt(Fill.Context stream, StreamTable table, LogCursor cursor) throws Exception;
+        T attempt(Backfill.Context stream, StreamTable table, LogCursor cursor) throws Exception;
     }
 
     private static final class Pending<T> {
@@ -37,7 +37,7 @@ final class StreamRequests implements AutoCloseable {
             this.request = request;
         }
 
-        void attempt(Fill.Context stream, LogCursor cursor) throws Exception {
+        void attempt(Backfill.Context stream, LogCursor cursor) throws Exception {
             StreamTable table = stream.state().table(topic);
             if (table == null || table.readers.isEmpty()) {
                 result.completeExceptionally(unavailable("no running pipeline reads it"));
@@ -82,7 +82,7 @@ final class StreamRequests implements AutoCloseable {
     }
 
     /** Called by the stream's thread while it reads the log. */
-    void serve(Fill.Context stream, LogCursor cursor) throws Exception {
+    void serve(Backfill.Context stream, LogCursor cursor) throws Exception {
         for (Pending<?> call : pending) {
             if (!call.result.isDone()) {
                 call.attempt(stream, cursor);

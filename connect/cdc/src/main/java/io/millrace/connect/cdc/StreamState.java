@@ -132,7 +132,7 @@ final class StreamState {
     void remove(StreamTable table) {
         tables.remove(table.topic);
         table.isStreamed = false;
-        table.setFill(null);
+        table.setBackfill(null);
         table.release();
     }
 

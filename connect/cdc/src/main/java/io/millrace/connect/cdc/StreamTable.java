@@ -145,14 +145,14 @@ final class StreamTable {
     Set<String> writers;
 
     @Nullable
-    Fill fill;
+    Backfill backfill;
 
-    /** Why the last fills failed, and when to try again. */
+    /** Why the last backfills failed, and when to try again. */
     @Nullable
-    Finding fillFailure;
+    Finding backfillFailure;
 
-    int fillFailures;
-    long fillDueNanos = System.nanoTime();
+    int backfillFailures;
+    long backfillDueNanos = System.nanoTime();
     long copiedRows;
 
     /** How often it has started over in this run. */
@@ -174,7 +174,7 @@ final class StreamTable {
     private long committedBytes;
     private long openBytes;
 
-    // What the log has changed since the fill began.
+    // What the log has changed since the backfill began.
     private Set<ByteBuffer> changedKeys = new HashSet<>();
     private final Set<String> truncatedTables = new HashSet<>();
     private long changedBytes;
@@ -288,7 +288,7 @@ final class StreamTable {
         writers = null;
         copy = null;
         copiedRows = 0;
-        setFill(null);
+        setBackfill(null);
         if (next == Phase.WAITING) {
             restarts++;
             places = Map.of();
@@ -339,8 +339,8 @@ final class StreamTable {
                 "Run: ALTER TABLE " + sqlName + " REPLICA IDENTITY FULL;");
     }
 
-    void setFill(@Nullable Fill next) {
-        fill = next;
+    void setBackfill(@Nullable Backfill next) {
+        backfill = next;
         if (keyless != null && next != null) {
             keyless.beginScan();
         }
@@ -349,7 +349,7 @@ final class StreamTable {
         changedBytes = 0;
     }
 
-    /** What remembering the log's changes takes while a fill runs. */
+    /** What remembering the log's changes takes while a backfill runs. */
     long changedBytes() {
         return changedBytes;
     }
@@ -357,7 +357,7 @@ final class StreamTable {
     /** Adds an event of the log's open transaction. */
     void addChange(FeedEvent event) {
         byte[] key = Objects.requireNonNull(event.key());
-        if (fill != null && changedKeys.add(ByteBuffer.wrap(key))) {
+        if (backfill != null && changedKeys.add(ByteBuffer.wrap(key))) {
             changedBytes += key.length + KEY_OVERHEAD_BYTES;
         }
         open.add(event);
@@ -370,7 +370,7 @@ final class StreamTable {
     }
 
     /**
-     * Adds an event of a fill, unless the log has overtaken it.
+     * Adds an event of a backfill, unless the log has overtaken it.
      *
      * @param table the one that the event is of; null if that is not known
      */

@@ -182,7 +182,7 @@ final class TableChecks {
         Conversions conversions = new Conversions(read, now.tables(), table.places);
         List<Finding> warnings = new ArrayList<>(catalog.warnings(read, now));
         warnings.addAll(conversions.rounded);
-        Optional.ofNullable(table.fillFailure).ifPresent(warnings::add);
+        Optional.ofNullable(table.backfillFailure).ifPresent(warnings::add);
         Optional.ofNullable(table.earlyValues()).ifPresent(warnings::add);
         Optional.ofNullable(state.lag.warning()).ifPresent(warnings::add);
         reader.reader().warn(warnings.isEmpty() ? null : Finding.error(warnings, read.name()));

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what a process has left of a table: how far its files in the making are whole, by its {@link EpochJournal} and by
+ * Finds out what a process has left of a table: how far its files in the making are whole, by its {@link CommitRecords} and by
  * the files themselves, of which a power failure may have taken the end. The lines of a journal:
  *
  * <pre>
@@ -65,7 +65,7 @@ final class EpochRecovery {
     EpochRecovery(Path table, Path journal, @Nullable FileFinisher finisher) throws IOException {
         this.table = table;
         this.finisher = finisher;
-        for (String line : JournalLines.read(Files.readAllBytes(journal))) {
+        for (String line : CommitLines.read(Files.readAllBytes(journal))) {
             take(line, journal);
         }
         for (Entry file : files.values()) {

@@ -29,7 +29,7 @@ final class ObjectEpochs {
     }
 
     static ObjectEpochs read(Path table, Lineage lineage) throws IOException {
-        Path path = EpochJournal.path(table, lineage);
+        Path path = CommitRecords.path(table, lineage);
         String id = String.valueOf(path.getFileName())
                 .substring(".epochs=".length())
                 .replace('=', '-');

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files in the making of one table, by the directory of their partition. When the pipeline outlives its process, an
- * {@link EpochJournal} says of each epoch what it has added, so that the next process can take up these files.
+ * {@link CommitRecords} says of each epoch what it has added, so that the next process can take up these files.
  */
 final class PartFiles {
     /** So often at least, what has been written is put on the disk itself: a power failure takes no more than that. */
@@ -40,7 +40,7 @@ final class PartFiles {
     private int next;
 
     // Only with a journal.
-    private @Nullable EpochJournal journal;
+    private @Nullable CommitRecords journal;
     private long epoch;
     private final SortedMap<String, Long> had = new TreeMap<>();
     private final SortedMap<String, Long> waiting = new TreeMap<>();
@@ -55,13 +55,13 @@ final class PartFiles {
 
     /** Takes up what an earlier process has left. Returns the last epoch that is there. */
     long resume(Lineage lineage) throws IOException {
-        for (Path abandoned : EpochJournal.abandoned(table, lineage)) {
+        for (Path abandoned : CommitRecords.abandoned(table, lineage)) {
             for (PartFile file : new EpochRecovery(table, abandoned, finisher).files()) {
                 file.publish(finisher); // its rows were delivered, and nobody else will finish it
             }
             Files.delete(abandoned);
         }
-        Path path = EpochJournal.path(table, lineage);
+        Path path = CommitRecords.path(table, lineage);
         if (Files.exists(path)) {
             EpochRecovery left = new EpochRecovery(table, path, finisher);
             epoch = left.epoch();
@@ -71,7 +71,7 @@ final class PartFiles {
             had.putAll(left.had());
             waiting.putAll(left.waiting());
         }
-        journal = new EpochJournal(table, lineage, state());
+        journal = new CommitRecords(table, lineage, state());
         return epoch;
     }
 
@@ -80,15 +80,15 @@ final class PartFiles {
         next = Math.max(next, file.number() + 1);
     }
 
-    private JournalLines state() {
-        JournalLines state = new JournalLines().add("journal", 1, epoch);
+    private CommitLines state() {
+        CommitLines state = new CommitLines().add("journal", 1, epoch);
         files.values().forEach(file -> describe(file, state));
         had.forEach((directory, last) -> state.add("had", last, directory));
         waiting.forEach((directory, sinceMillis) -> state.add("waits", sinceMillis, directory));
         return state;
     }
 
-    private static void describe(PartFile file, JournalLines to) {
+    private static void describe(PartFile file, CommitLines to) {
         to.add("file", file.number(), file.bytes(), file.openedMillis(), file.name(), file.directory());
     }
 
@@ -106,7 +106,7 @@ final class PartFiles {
     Set<String> write(long given, SortedMap<String, List<byte[]>> all) throws IOException {
         SortedMap<String, List<byte[]>> lines = new TreeMap<>(all);
         lines.keySet().removeIf(directory -> given <= had.getOrDefault(directory, 0L));
-        JournalLines begun = new JournalLines();
+        CommitLines begun = new CommitLines();
         String ending = finisher == null ? "" : finisher.ending();
         for (String directory : lines.keySet()) {
             if (!files.containsKey(directory)) {
@@ -128,7 +128,7 @@ final class PartFiles {
         }
         Steps.done("rows written to files");
         if (journal != null) {
-            journal.append(new JournalLines().add(line.toArray()));
+            journal.append(new CommitLines().add(line.toArray()));
             unsynced.addAll(lines.keySet());
             Steps.done("epoch of files recorded");
         }
@@ -172,7 +172,7 @@ final class PartFiles {
             }
         }
         if (journal != null && opened.size() > 2) {
-            journal.append(new JournalLines().add(opened.toArray()));
+            journal.append(new CommitLines().add(opened.toArray()));
         }
     }
 
@@ -192,7 +192,7 @@ final class PartFiles {
             return;
         }
         if (journal != null) {
-            journal.append(new JournalLines().add(line.toArray()));
+            journal.append(new CommitLines().add(line.toArray()));
             journal.force();
             Steps.done("files closed");
         }
@@ -211,7 +211,7 @@ final class PartFiles {
     /** These partitions have got rows, and will be said to be complete. */
     void waits(Collection<String> directories, long sinceMillis) throws IOException {
         if (journal != null && !directories.isEmpty()) {
-            JournalLines lines = new JournalLines();
+            CommitLines lines = new CommitLines();
             for (String directory : directories) {
                 waiting.put(directory, sinceMillis);
                 lines.add("waits", sinceMillis, directory);
@@ -224,7 +224,7 @@ final class PartFiles {
     void completed(String directory) throws IOException {
         if (journal != null) {
             waiting.remove(directory);
-            journal.append(new JournalLines().add("complete", directory));
+            journal.append(new CommitLines().add("complete", directory));
         }
     }
 

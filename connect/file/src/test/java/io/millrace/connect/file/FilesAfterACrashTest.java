@@ -302,7 +302,7 @@ class FilesAfterACrashTest {
     }
 
     private static Path journal(Path table) {
-        return EpochJournal.path(table, LINEAGE);
+        return CommitRecords.path(table, LINEAGE);
     }
 
     private static List<Path> files(Path table) throws IOException {

@@ -87,7 +87,7 @@ public final class EpochLoop implements AutoCloseable {
         this.settings = settings;
         this.clock = new PipelineClock(name, settings.clock());
         this.pace = new EpochPace(settings, HEAP_BYTES);
-        Follower.Handed handed =
+        StandbyReplica.Handed handed =
                 settings.state() == null ? null : settings.state().takeFollowed(graph);
         this.dataflow = handed == null ? new Dataflow(name, graph, settings.workers()) : handed.dataflow();
         this.followed = handed == null ? null : handed.reached();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotIntervalMillis from one snapshot to the next
  * @param nanoTime by which it is measured how long epochs wait for a snapshot
  * @param isSynced whether the record of an epoch is on the disk before anything of it leaves, so that a power failure does not take it
- * @param follower has followed the folder while it was another process's; ended by the pipeline
+ * @param replica has followed the folder while it was another process's; ended by the pipeline
  * @param outputs null if no other version precedes or follows this one
  * @param isBeside whether another version runs, whose served tables this one may replace only when it is told to
  */
@@ -22,7 +22,7 @@ public record StateSettings(
         long snapshotIntervalMillis,
         LongSupplier nanoTime,
         boolean isSynced,
-        @Nullable Follower follower,
+        @Nullable StandbyReplica replica,
         @Nullable Outputs outputs,
         MemoryBudget budget,
         boolean isBeside) {
@@ -36,34 +36,34 @@ public record StateSettings(
 
     /** An epoch only leaves when its record is on the disk. */
     public StateSettings withSync() {
-        return new StateSettings(folder, snapshotIntervalMillis, nanoTime, true, follower, outputs, budget, isBeside);
+        return new StateSettings(folder, snapshotIntervalMillis, nanoTime, true, replica, outputs, budget, isBeside);
     }
 
-    /** The pipeline goes on with the state of this follower, if that fits. */
-    public StateSettings withFollower(@Nullable Follower standby) {
+    /** The pipeline goes on with the state of this replica, if that fits. */
+    public StateSettings withReplica(@Nullable StandbyReplica standby) {
         return new StateSettings(
                 folder, snapshotIntervalMillis, nanoTime, isSynced, standby, outputs, budget, isBeside);
     }
 
     public StateSettings withOutputs(Outputs newOutputs) {
         return new StateSettings(
-                folder, snapshotIntervalMillis, nanoTime, isSynced, follower, newOutputs, budget, isBeside);
+                folder, snapshotIntervalMillis, nanoTime, isSynced, replica, newOutputs, budget, isBeside);
     }
 
     public StateSettings withBudget(MemoryBudget newBudget) {
         return new StateSettings(
-                folder, snapshotIntervalMillis, nanoTime, isSynced, follower, outputs, newBudget, isBeside);
+                folder, snapshotIntervalMillis, nanoTime, isSynced, replica, outputs, newBudget, isBeside);
     }
 
     public StateSettings besideAnother() {
-        return new StateSettings(folder, snapshotIntervalMillis, nanoTime, isSynced, follower, outputs, budget, true);
+        return new StateSettings(folder, snapshotIntervalMillis, nanoTime, isSynced, replica, outputs, budget, true);
     }
 
     public boolean isWarmUp() {
         return outputs != null && outputs.warmUp() != null;
     }
 
-    Follower.@Nullable Handed takeFollowed(Graph graph) {
-        return follower == null ? null : follower.handOver(folder.lineage(), graph);
+    StandbyReplica.@Nullable Handed takeFollowed(Graph graph) {
+        return replica == null ? null : replica.handOver(folder.lineage(), graph);
     }
 }

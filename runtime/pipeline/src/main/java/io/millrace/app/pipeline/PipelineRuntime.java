@@ -9,7 +9,7 @@ import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.graph.SourceRenaming;
-import io.millrace.engine.run.Follower;
+import io.millrace.engine.run.StandbyReplica;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
@@ -162,7 +162,7 @@ public final class PipelineRuntime implements AutoCloseable {
     }
 
     /** Follows the state that another process keeps in a folder. */
-    public Follower follow(String name, PlannedScript script, Path folder, int workers) throws IOException {
+    public StandbyReplica follow(String name, PlannedScript script, Path folder, int workers) throws IOException {
         return starter.follow(name, script, folder, workers);
     }
 

@@ -11,7 +11,7 @@ import io.millrace.engine.graph.GraphCompiler;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.graph.SourceRenaming;
 import io.millrace.engine.run.Alignment;
-import io.millrace.engine.run.Follower;
+import io.millrace.engine.run.StandbyReplica;
 import io.millrace.engine.run.MiniBatch;
 import io.millrace.engine.run.Outputs;
 import io.millrace.engine.run.PipelineSettings;
@@ -196,8 +196,8 @@ public final class PipelineStarter {
     }
 
     /** Follows the state that another process keeps in a folder. */
-    Follower follow(String name, PlannedScript script, Path folder, int workers) throws IOException {
-        return Follower.start(name, link(script), folder, workers);
+    StandbyReplica follow(String name, PlannedScript script, Path folder, int workers) throws IOException {
+        return StandbyReplica.start(name, link(script), folder, workers);
     }
 
     private static void beforeFlink(String name, PlannedScript script, @Nullable PipelineStates states, Place place) {

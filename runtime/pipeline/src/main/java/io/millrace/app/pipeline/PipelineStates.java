@@ -8,7 +8,7 @@ import io.millrace.engine.recovery.StateMirror;
 import io.millrace.engine.recovery.StoredProgress;
 import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.recovery.UnusableStateException;
-import io.millrace.engine.run.Follower;
+import io.millrace.engine.run.StandbyReplica;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
@@ -56,7 +56,7 @@ public final class PipelineStates {
     private volatile StateMirror mirror = StateMirror.NONE;
     private volatile BiFunction<String, PlannedScript, PlannedScript> edits = (pipeline, script) -> script;
     /** By state folder, those that no pipeline has taken yet. */
-    private final Map<Path, Follower> followers = new ConcurrentHashMap<>();
+    private final Map<Path, StandbyReplica> replicas = new ConcurrentHashMap<>();
 
     public PipelineStates(Path root, String bootstrapServers) {
         this(root, new Addresses(bootstrapServers, SchemaRegistry.STANDARD_URL), false);
@@ -173,15 +173,15 @@ public final class PipelineStates {
                 pipeline, PipelineManifest.versionOf(folder.getFileName().toString()));
     }
 
-    /** The next pipeline that opens this folder goes on with what the follower has. */
-    public void offer(Path folder, Follower follower) {
-        followers.put(folder, follower);
+    /** The next pipeline that opens this folder goes on with what the replica has. */
+    public void offer(Path folder, StandbyReplica replica) {
+        replicas.put(folder, replica);
     }
 
-    /** Lets go of the followers that no pipeline has taken. */
+    /** Lets go of the replicas that no pipeline has taken. */
     public void withdrawOffers() {
-        for (Path folder : List.copyOf(followers.keySet())) {
-            Optional.ofNullable(followers.remove(folder)).ifPresent(Follower::close);
+        for (Path folder : List.copyOf(replicas.keySet())) {
+            Optional.ofNullable(replicas.remove(folder)).ifPresent(StandbyReplica::close);
         }
     }
 
@@ -442,7 +442,7 @@ public final class PipelineStates {
                 .getOptional(CheckpointingOptions.CHECKPOINTING_INTERVAL)
                 .orElse(SNAPSHOT_INTERVAL);
         state.mirrorTo(mirror);
-        StateSettings settings = new StateSettings(state, interval.toMillis()).withFollower(followers.remove(folder));
+        StateSettings settings = new StateSettings(state, interval.toMillis()).withReplica(replicas.remove(folder));
         settings = isBeside ? settings.besideAnother() : settings;
         return isSynced ? settings.withSync() : settings;
     }

@@ -5,7 +5,7 @@ import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StateFolder;
-import io.millrace.engine.run.Follower;
+import io.millrace.engine.run.StandbyReplica;
 import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * While another process runs the pipelines of a folder: has their files planned, their served tables in memory, and a {@link Follower}
+ * While another process runs the pipelines of a folder: has their files planned, their served tables in memory, and a {@link StandbyReplica}
  * for the state of each. What goes wrong here only makes a take-over slower.
  */
 public final class Standby implements AutoCloseable {
@@ -42,15 +42,15 @@ public final class Standby implements AutoCloseable {
     /** The pipeline of one file. */
     private static final class Followed {
         private @Nullable Path folder;
-        private @Nullable Follower follower;
+        private @Nullable StandbyReplica replica;
         private String told = "";
         private boolean isPlanned;
 
         private void end() {
-            if (follower != null) {
-                follower.close();
+            if (replica != null) {
+                replica.close();
             }
-            follower = null;
+            replica = null;
         }
     }
 
@@ -120,7 +120,7 @@ public final class Standby implements AutoCloseable {
 
     private void follow(String name, Followed pipeline) throws IOException {
         Path folder = project.states().folderOf(name).orElse(null);
-        Follower before = pipeline.follower;
+        StandbyReplica before = pipeline.replica;
         if (before != null && Objects.equals(folder, pipeline.folder) && !before.isOutdated()) {
             if (before.rest() != null && before.epoch() > 0) {
                 tell(name, pipeline, name + " is followed from snapshot to snapshot: " + before.rest());
@@ -133,7 +133,7 @@ public final class Standby implements AutoCloseable {
         if (script != null) {
             factory.showFollowed(name, script.tables());
             if (Files.exists(folder.resolve(StateFolder.LINEAGE))) { // else it runs on Flink
-                pipeline.follower = runtime.follow(name, script, folder, project.workers());
+                pipeline.replica = runtime.follow(name, script, folder, project.workers());
             }
         }
     }
@@ -148,7 +148,7 @@ public final class Standby implements AutoCloseable {
     /** Waits until every state is as far as it can get, at most the time given; whether it is. */
     public synchronized boolean awaitReady(Duration limit) throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
-        while (!pipelines.values().stream().allMatch(each -> each.follower == null || each.follower.isReady())) {
+        while (!pipelines.values().stream().allMatch(each -> each.replica == null || each.replica.isReady())) {
             if (System.nanoTime() - deadline > 0) {
                 return false;
             }
@@ -169,8 +169,8 @@ public final class Standby implements AutoCloseable {
     synchronized ProjectPipelineFactory handOver() {
         isOver = true;
         for (Followed pipeline : pipelines.values()) {
-            if (pipeline.folder != null && pipeline.follower != null) {
-                project.states().offer(pipeline.folder, pipeline.follower);
+            if (pipeline.folder != null && pipeline.replica != null) {
+                project.states().offer(pipeline.folder, pipeline.replica);
             }
         }
         pipelines.clear();

@@ -75,7 +75,7 @@ sealed interface SupervisorAction {
     record StartNext(PlannedScript script) implements Call {}
 
     /** Records the main version as the one that runs, and then lets it replace what readers see. */
-    record TakeOver(PlannedScript script) implements Call {}
+    record SwitchOver(PlannedScript script) implements Call {}
 
     record Show(PlannedScript script) implements Call {}
 

@@ -152,8 +152,8 @@ final class SupervisorDriver {
                 || call instanceof SupervisorAction.Start
                 || call instanceof SupervisorAction.StartNext) {
             return host.interruptibly(() -> start(call));
-        } else if (call instanceof SupervisorAction.TakeOver takeOver) {
-            factory.tookOver(name, takeOver.script());
+        } else if (call instanceof SupervisorAction.SwitchOver switchOver) {
+            factory.tookOver(name, switchOver.script());
             Objects.requireNonNull(main).takeOver();
         } else if (call instanceof SupervisorAction.Show show) {
             factory.show(name, show.script());

@@ -171,7 +171,7 @@ final class SupervisorMachine {
             to.call(Poll.NEXT);
         } else if (call instanceof Poll poll) {
             tick.polled(poll, answer);
-        } else if (call instanceof SupervisorAction.TakeOver) {
+        } else if (call instanceof SupervisorAction.SwitchOver) {
             tick.lookAtMain();
         } else if (call instanceof SupervisorAction.Show) {
             to.say(SupervisorText.takenOver(name, to.isBack));

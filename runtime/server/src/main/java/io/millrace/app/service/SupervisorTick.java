@@ -76,7 +76,7 @@ final class SupervisorTick {
         to.main = successor;
         to.opened();
         to.isTakingOver = true;
-        to.call(new SupervisorAction.TakeOver(successor));
+        to.call(new SupervisorAction.SwitchOver(successor));
     }
 
     private void retry() {

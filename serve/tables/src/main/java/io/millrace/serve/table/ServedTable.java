@@ -63,7 +63,7 @@ public final class ServedTable {
 
     private long malformed;
     private @Nullable String lastMalformed;
-    private @Nullable Refill refill;
+    private @Nullable PendingReplacement refill;
     private boolean isReleased;
     private volatile boolean hasEnded;
 
@@ -385,7 +385,7 @@ public final class ServedTable {
             }
             long now = System.currentTimeMillis();
             refill = refill == null
-                    ? new Refill(pipeline, now, ends, memory.pendingChanges())
+                    ? new PendingReplacement(pipeline, now, ends, memory.pendingChanges())
                     : refill.again(pipeline, now);
         }
     }
@@ -414,7 +414,7 @@ public final class ServedTable {
      */
     public void endRefill(long sinceMillis) {
         synchronized (lock) {
-            Refill done = refill;
+            PendingReplacement done = refill;
             if (done == null || done.sinceMillis() != sinceMillis || hasEnded) {
                 return;
             }

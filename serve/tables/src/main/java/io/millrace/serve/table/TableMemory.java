@@ -49,7 +49,7 @@ public final class TableMemory {
         }
     }
 
-    /** For the changes of a {@link Refill}. */
+    /** For the changes of a {@link PendingReplacement}. */
     SpillingMap pendingChanges() {
         return new SpillingMap(
                 budget,

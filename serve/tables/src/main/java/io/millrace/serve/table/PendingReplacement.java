@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * What has been written to a table while readers still see it as it was before, the newest change of each key: since a pipeline on
  * Flink started again. Called under the table's lock only.
  */
-final class Refill {
+final class PendingReplacement {
 
     private final String pipeline;
     private final long sinceMillis;
@@ -24,7 +24,7 @@ final class Refill {
      * @param pipeline what fills the table
      * @param ends the end of each partition when the pipeline started: what comes behind is written by it
      */
-    Refill(String pipeline, long sinceMillis, Map<Integer, Long> ends, SpillingMap changes) {
+    PendingReplacement(String pipeline, long sinceMillis, Map<Integer, Long> ends, SpillingMap changes) {
         this.pipeline = pipeline;
         this.sinceMillis = sinceMillis;
         this.ends = Map.copyOf(ends);
@@ -32,8 +32,8 @@ final class Refill {
     }
 
     /** The pipeline has started once more before it was done; what it wrote until then is still not for readers. */
-    Refill again(String newPipeline, long nowMillis) {
-        Refill next = new Refill(newPipeline, nowMillis, ends, changes);
+    PendingReplacement again(String newPipeline, long nowMillis) {
+        PendingReplacement next = new PendingReplacement(newPipeline, nowMillis, ends, changes);
         next.isHeld = isHeld;
         return next;
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its file is locked, so that nobody else finishes files that are still written to.
  */
-final class EpochJournal implements AutoCloseable {
+final class CommitRecords implements AutoCloseable {
     private static final String PREFIX = ".epochs=";
     private static final String NEW = ".new";
     private static final int MAX_NAME = 100;
@@ -62,7 +62,7 @@ final class EpochJournal implements AutoCloseable {
     }
 
     /** Begins a journal in place of what is there. */
-    EpochJournal(Path table, Lineage lineage, JournalLines state) throws IOException {
+    CommitRecords(Path table, Lineage lineage, CommitLines state) throws IOException {
         this.path = path(table, lineage);
         this.file = begin(state);
         file.getFD().sync();
@@ -105,7 +105,7 @@ final class EpochJournal implements AutoCloseable {
         }
     }
 
-    private RandomAccessFile begin(JournalLines state) throws IOException {
+    private RandomAccessFile begin(CommitLines state) throws IOException {
         RandomAccessFile begun = new RandomAccessFile(path + NEW, "rw");
         try {
             lock(begun);
@@ -132,7 +132,7 @@ final class EpochJournal implements AutoCloseable {
         AtomicFile.rename(Path.of(path + NEW), path);
     }
 
-    void append(JournalLines lines) throws IOException {
+    void append(CommitLines lines) throws IOException {
         takeOver();
         byte[] bytes = lines.toBytes();
         append(bytes, file);
@@ -170,7 +170,7 @@ final class EpochJournal implements AutoCloseable {
      *
      * @param files that may not be on the disk yet
      */
-    void renew(JournalLines state, List<PartFile> files) throws IOException {
+    void renew(CommitLines state, List<PartFile> files) throws IOException {
         Renewal begun = new Renewal(begin(state), List.copyOf(files));
         renewal = begun;
         begun.thread.start();

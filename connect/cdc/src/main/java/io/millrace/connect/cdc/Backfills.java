@@ -14,30 +14,30 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.connect.source.SourceRecord;
 
-/** Starts the {@link Fill}s that the tables of a stream need, and tries those again that fail. Used by the stream's thread. */
-final class Fills implements AutoCloseable {
+/** Starts the {@link Backfill}s that the tables of a stream need, and tries those again that fail. Used by the stream's thread. */
+final class Backfills implements AutoCloseable {
     /** Several, so that a small table need not wait for a large one. Each takes a few connections of the database. */
     private static final int MAX_RUNNING = 3;
 
     private static final Backoff RETRIES = Backoff.exponential(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
-    private final Fill.Context context;
-    private final List<Fill> running = new ArrayList<>();
+    private final Backfill.Context context;
+    private final List<Backfill> running = new ArrayList<>();
 
-    Fills(Fill.Context context) {
+    Backfills(Backfill.Context context) {
         this.context = context;
     }
 
-    /** @param tables those that are ready for a fill */
+    /** @param tables those that are ready for a backfill */
     void start(List<StreamTable> tables) throws Exception {
         List<StreamTable> due = new ArrayList<>(tables);
-        due.removeIf(table -> table.fill != null || System.nanoTime() - table.fillDueNanos < 0);
+        due.removeIf(table -> table.backfill != null || System.nanoTime() - table.backfillDueNanos < 0);
         while (!due.isEmpty() && running.size() < MAX_RUNNING) {
             StreamTable first = due.remove(0);
             running.add(
                     first.phase() == Phase.DRAINING
-                            ? Fill.drain(context, first)
-                            : Fill.copy(context, batch(first, due)));
+                            ? Backfill.drain(context, first)
+                            : Backfill.copy(context, batch(first, due)));
         }
     }
 
@@ -46,9 +46,9 @@ final class Fills implements AutoCloseable {
         List<StreamTable> batch = new ArrayList<>(List.of(first));
         Set<String> names = new HashSet<>(first.sourceNames());
         for (StreamTable other : due) {
-            if (first.fillFailures + other.fillFailures == 0
+            if (first.backfillFailures + other.backfillFailures == 0
                     && other.phase() == Phase.COPYING
-                    && Fill.copyConfig(other).equals(Fill.copyConfig(first))
+                    && Backfill.copyConfig(other).equals(Backfill.copyConfig(first))
                     && Collections.disjoint(names, other.sourceNames())) {
                 batch.add(other);
                 names.addAll(other.sourceNames());
@@ -61,29 +61,29 @@ final class Fills implements AutoCloseable {
     /** Applies what has been read; returns whether there was anything. */
     boolean apply() throws Exception {
         boolean hasRecords = false;
-        for (Fill fill : List.copyOf(running)) {
-            List<SourceRecord> records = take(fill);
+        for (Backfill backfill : List.copyOf(running)) {
+            List<SourceRecord> records = take(backfill);
             hasRecords |= !records.isEmpty();
             try {
                 if (!records.isEmpty()) {
-                    fill.apply(records);
+                    backfill.apply(records);
                 }
             } catch (LogLostException e) {
-                fill.tables().forEach(table -> context.checks().startOver(table, e.reason()));
+                backfill.tables().forEach(table -> context.checks().startOver(table, e.reason()));
             }
-            if (fill.tables().isEmpty()) {
-                running.remove(fill);
-                fill.close();
+            if (backfill.tables().isEmpty()) {
+                running.remove(backfill);
+                backfill.close();
             }
         }
         return hasRecords;
     }
 
-    private List<SourceRecord> take(Fill fill) {
+    private List<SourceRecord> take(Backfill backfill) {
         try {
-            return fill.take();
+            return backfill.take();
         } catch (Exception e) {
-            fill.tables().forEach(table -> fail(table, e));
+            backfill.tables().forEach(table -> fail(table, e));
             context.checks().inspectSoon();
             return List.of();
         }
@@ -96,19 +96,19 @@ final class Fills implements AutoCloseable {
             return;
         }
         Throwable root = Causes.root(failure);
-        table.setFill(null);
-        table.fillFailure = new Finding(
+        table.setBackfill(null);
+        table.backfillFailure = new Finding(
                 ErrorCode.UNAVAILABLE,
                 "Table " + table.name() + " could not be copied: " + Secrets.hide(String.valueOf(root.getMessage())),
                 "It will be retried.");
-        table.fillDueNanos =
-                System.nanoTime() + RETRIES.delay(++table.fillFailures).toNanos();
+        table.backfillDueNanos =
+                System.nanoTime() + RETRIES.delay(++table.backfillFailures).toNanos();
     }
 
     @Override
     public void close() throws SQLException {
-        for (Fill fill : running) {
-            fill.close();
+        for (Backfill backfill : running) {
+            backfill.close();
         }
         running.clear();
     }

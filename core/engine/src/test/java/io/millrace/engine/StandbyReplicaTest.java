@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.engine.recovery.StateFolder;
-import io.millrace.engine.run.Follower;
+import io.millrace.engine.run.StandbyReplica;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.testkit.Await;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A pipeline that goes on with the state of a standby delivers what one would that had never stopped. */
 @Tag("slow")
 @Tag("smoke")
-class FollowerTest {
+class StandbyReplicaTest {
     private static final String[] SPLITS = {"a", "b", "c"};
     private static final long NO_SNAPSHOTS = 600_000;
 
@@ -61,7 +61,7 @@ class FollowerTest {
         NativePipeline pipeline = start(null, 1 + random.nextInt(20));
         for (int round = 0; round < 4; round++) {
             send(random.nextInt(2_000));
-            try (Follower follower = follow(source())) {
+            try (StandbyReplica follower = follow(source())) {
                 send(random.nextInt(2_000));
                 if (random.nextBoolean()) {
                     awaitLevel(follower, pipeline);
@@ -77,7 +77,7 @@ class FollowerTest {
     @Test
     void readsNeitherTheSnapshotNorTheEventsAgain() throws Exception {
         NativePipeline first = start(null, NO_SNAPSHOTS);
-        try (Follower follower = follow(source())) {
+        try (StandbyReplica follower = follow(source())) {
             send(3_000);
             awaitLevel(follower, first);
             crash(first);
@@ -92,7 +92,7 @@ class FollowerTest {
     void itsStateIsNotUsedWhereTheDestinationHasLostRows() throws Exception {
         NativePipeline first = start(null, NO_SNAPSHOTS);
         MemorySink empty = sink.afterCrash();
-        try (Follower follower = follow(source())) {
+        try (StandbyReplica follower = follow(source())) {
             send(1_000);
             awaitLevel(follower, first);
             crash(first);
@@ -106,7 +106,7 @@ class FollowerTest {
     @Test
     void oneThatCannotReadKeepsWhatItHasUntilThereIsANewerSnapshot() throws Exception {
         NativePipeline first = start(null, 1);
-        try (Follower follower = follow(source().failAt("a", 0, new IOException("no way to the log")))) {
+        try (StandbyReplica follower = follow(source().failAt("a", 0, new IOException("no way to the log")))) {
             send(1_000);
             Await.until("it is outdated", follower::isOutdated);
             assertThat(follower.rest()).contains("no way to the log");
@@ -118,7 +118,7 @@ class FollowerTest {
     @Test
     void itsStateIsNotUsedAfterAReset() throws Exception {
         NativePipeline first = start(null, NO_SNAPSHOTS);
-        try (Follower follower = follow(source())) {
+        try (StandbyReplica follower = follow(source())) {
             send(1_000);
             awaitLevel(follower, first);
             first.close();
@@ -152,20 +152,20 @@ class FollowerTest {
         return source;
     }
 
-    private Follower follow(MemorySource source) throws IOException {
-        return Follower.start("words", TestGraphs.wordCount(source, new MemorySink(TestGraphs.COUNTS)), folder, 1);
+    private StandbyReplica follow(MemorySource source) throws IOException {
+        return StandbyReplica.start("words", TestGraphs.wordCount(source, new MemorySink(TestGraphs.COUNTS)), folder, 1);
     }
 
-    private NativePipeline start(@Nullable Follower follower, long snapshotMillis) {
+    private NativePipeline start(@Nullable StandbyReplica follower, long snapshotMillis) {
         StateSettings state =
-                new StateSettings(StateFolder.open(folder, "words"), snapshotMillis).withFollower(follower);
+                new StateSettings(StateFolder.open(folder, "words"), snapshotMillis).withReplica(follower);
         return NativePipeline.start(
                 "words",
                 TestGraphs.wordCount(source(), sink),
                 new PipelineSettings(2, 500, letters -> {}, InstantSource.system()).withState(state));
     }
 
-    private void awaitLevel(Follower follower, NativePipeline pipeline) throws Exception {
+    private void awaitLevel(StandbyReplica follower, NativePipeline pipeline) throws Exception {
         Await.until("all is counted", () -> counted().equals(counts()));
         long last = Math.max(
                 pipeline.lastEpochCommitted(),

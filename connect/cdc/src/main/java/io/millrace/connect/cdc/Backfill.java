@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Reads, beside a stream's log, the rows that the log does not have: by a copy of some tables, or from the rest of a former stream's log.
  * {@link StreamTable} explains why no lock or common snapshot is needed. Used by the stream's thread.
  */
-final class Fill implements AutoCloseable {
+final class Backfill implements AutoCloseable {
     /** A copy resumes with a new query when remembering the log's changes takes more than this. */
     private static final long MAX_CHANGED_BYTES = 64L << 20;
 
@@ -32,10 +32,10 @@ final class Fill implements AutoCloseable {
     /** @param until the position in the former stream's log up to which it is read */
     private record Drain(Catalog catalog, LogCursor cursor, long until) {}
 
-    /** What all fills of a stream need. */
+    /** What all backfills of a stream need. */
     record Context(Database database, Catalog catalog, StreamState state, TableChecks checks, Runnable onRecords) {}
 
-    private Fill(Context context, List<StreamTable> tables, Map<String, String> config, @Nullable Drain drain) {
+    private Backfill(Context context, List<StreamTable> tables, Map<String, String> config, @Nullable Drain drain) {
         this.state = context.state();
         this.dialect = context.database().dialect();
         this.tables = tables;
@@ -43,7 +43,7 @@ final class Fill implements AutoCloseable {
         this.isResumable = drain == null && CopyByKey.isResumable(config);
         this.drain = drain;
         this.unscanned = unscanned(config, drain == null ? tables : List.of());
-        tables.forEach(table -> table.setFill(this));
+        tables.forEach(table -> table.setBackfill(this));
         this.reader = new DebeziumReader(
                 context.database().connector(),
                 config,
@@ -76,10 +76,10 @@ final class Fill implements AutoCloseable {
     }
 
     /** @param tables they have equal {@link #copyConfig}s, and no table of the database in common */
-    static Fill copy(Context context, List<StreamTable> tables) {
+    static Backfill copy(Context context, List<StreamTable> tables) {
         Map<String, List<String>> after = new HashMap<>();
         tables.forEach(table -> after.putAll(Objects.requireNonNull(table.copy).after()));
-        return new Fill(context, tables, CopyByKey.resumed(settings(context, tables), after), null);
+        return new Backfill(context, tables, CopyByKey.resumed(settings(context, tables), after), null);
     }
 
     /** Debezium's settings for a copy of the tables from their beginning. */
@@ -102,7 +102,7 @@ final class Fill implements AutoCloseable {
         return config;
     }
 
-    static Fill drain(Context context, StreamTable table) throws Exception {
+    static Backfill drain(Context context, StreamTable table) throws Exception {
         StreamTable.Former former = Objects.requireNonNull(table.former);
         Map<String, String> config =
                 context.database().logConfig(context.catalog(), former.names(), List.of(table.selection), table.topic);
@@ -112,14 +112,14 @@ final class Fill implements AutoCloseable {
             LogCursor cursor = old.cursor(former.offset());
             long until = old.markLog(0);
             cursor.await(until);
-            return new Fill(context, List.of(table), config, new Drain(old, cursor, until));
+            return new Backfill(context, List.of(table), config, new Drain(old, cursor, until));
         } catch (SQLException | RuntimeException e) {
             old.close();
             throw e;
         }
     }
 
-    /** The tables that it still fills. */
+    /** The tables that it still backfills. */
     List<StreamTable> tables() {
         return tables.stream().filter(router::isActive).toList();
     }
@@ -156,7 +156,7 @@ final class Fill implements AutoCloseable {
             }
         }
         for (StreamTable table : tables()) {
-            table.fillFailure = null;
+            table.backfillFailure = null;
             if (isComplete) {
                 finish(table);
             } else if (isResumable) {
@@ -176,7 +176,7 @@ final class Fill implements AutoCloseable {
         });
         table.copy = new StreamTable.Copy(copy.start(), after, copy.wasEmpty());
         if (!after.equals(copy.after()) && table.changedBytes() > MAX_CHANGED_BYTES) {
-            table.setFill(null);
+            table.setBackfill(null);
         }
     }
 
@@ -187,14 +187,14 @@ final class Fill implements AutoCloseable {
             state.write(false);
             state.log.forEachKeyBefore(table.topic, copy.start(), key -> state.deleteUncopied(table, key));
         }
-        table.fillFailures = 0;
+        table.backfillFailures = 0;
         table.enter(Phase.CATCHING_UP);
     }
 
     /** Does not wait for a copy to stop. */
     @Override
     public void close() throws SQLException {
-        tables().forEach(table -> table.setFill(null));
+        tables().forEach(table -> table.setBackfill(null));
         reader.stop();
         router.close();
         if (drain != null) {

@@ -34,12 +34,12 @@ import org.slf4j.LoggerFactory;
  * Keeps the state of a pipeline that runs in another process: restores its newest snapshot, then runs each of its epochs again once
  * that has arrived at its destinations. It writes nothing, anywhere.
  *
- * <p>Between two epochs its state is as good as a snapshot, and a pipeline that starts with it ({@link StateSettings#withFollower})
+ * <p>Between two epochs its state is as good as a snapshot, and a pipeline that starts with it ({@link StateSettings#withReplica})
  * checks it like one. So it may stop at any epoch: where a source cannot be read twice, it <em>rests</em> until there is a newer
- * snapshot, and its owner then makes another follower.
+ * snapshot, and its owner then makes another replica.
  */
-public final class Follower implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+public final class StandbyReplica implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StandbyReplica.class);
     private static final long LOOK_MILLIS = 10;
     /** A snapshot is restored again only after so many times what the last one took. */
     private static final int MIN_REST = 10;
@@ -73,7 +73,7 @@ public final class Follower implements AutoCloseable {
     /** A dataflow that is its taker's to close. */
     record Handed(Dataflow dataflow, SnapshotExtent reached) {}
 
-    private Follower(String name, Graph graph, FollowedFolder folder, int workers) {
+    private StandbyReplica(String name, Graph graph, FollowedFolder folder, int workers) {
         this.name = name;
         this.graph = graph.withSinks(node -> new MutedSink());
         this.folder = folder;
@@ -87,13 +87,13 @@ public final class Follower implements AutoCloseable {
      *
      * @param graph of the plan that the state belongs to; this closes its sources and sinks
      */
-    public static Follower start(String name, Graph graph, Path stateFolder, int workers) throws IOException {
+    public static StandbyReplica start(String name, Graph graph, Path stateFolder, int workers) throws IOException {
         FollowedFolder folder = null;
         try {
             folder = new FollowedFolder(stateFolder, name, graph.keys());
-            Follower follower = new Follower(name, graph, folder, workers);
-            follower.thread.start();
-            return follower;
+            StandbyReplica replica = new StandbyReplica(name, graph, folder, workers);
+            replica.thread.start();
+            return replica;
         } catch (IOException | RuntimeException e) {
             graph.sources().forEach(node -> node.source().close());
             if (folder != null) {
@@ -246,7 +246,7 @@ public final class Follower implements AutoCloseable {
         return rest;
     }
 
-    /** Whether a new follower would be further. */
+    /** Whether a new replica would be further. */
     public boolean isOutdated() {
         try {
             boolean rests = rest != null;

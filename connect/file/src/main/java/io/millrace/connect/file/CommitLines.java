@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Lines of an {@link EpochJournal}: a word, what it is about, and a checksum, so that a line which a crash has cut off is
+ * Lines of the {@link CommitRecords}: a word, what it is about, and a checksum, so that a line which a crash has cut off is
  * known. What may hold spaces comes last.
  */
-final class JournalLines {
+final class CommitLines {
     private final StringBuilder text = new StringBuilder();
 
-    JournalLines add(Object... words) {
+    CommitLines add(Object... words) {
         int start = text.length();
         for (Object word : words) {
             text.append(word).append(' ');
