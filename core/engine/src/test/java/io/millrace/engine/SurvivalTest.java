@@ -44,6 +44,7 @@ class SurvivalTest {
     private static final String[] SPLITS = {"a", "b", "c"};
     private static final int EVENTS = 6_000;
     private static final int WORDS = 50;
+    private static final long NO_SNAPSHOTS_MILLIS = 3_600_000;
 
     @TempDir
     private Path temp;
@@ -208,25 +209,39 @@ class SurvivalTest {
         assertThat(counted).isEqualTo(counts());
     }
 
-    /** What these tests would find: a snapshot that is older than it says, and an epoch without its record. */
+    /**
+     * What these tests would find: a snapshot that is older than it says, and an epoch without its record. The input arrives in steps, so
+     * that the fault always concerns rows that were delivered.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"snapshot", "record"})
     void aFaultIsNoticed(String fault) throws Exception {
         makeEvents(new Random(9));
-        MemorySink sink = new MemorySink(TestGraphs.COUNTS).rememberEpochs();
         Path folder = temp.resolve("state");
+        Path early = temp.resolve("early");
         Path left = temp.resolve("left");
-        try (NativePipeline pipeline = start(folder, source(new Random(9)), sink, 1)) {
-            awaitRows(pipeline, sink, 800);
-            Await.until("there are two snapshots", () -> numbers(folder, "snapshot-").length > 1);
-            MemorySink then = sink.afterCrash();
-            copy(folder, left);
-            sink = then;
+        MemorySink before = new MemorySink(TestGraphs.COUNTS).rememberEpochs();
+        MemorySource source = new MemorySource(TestGraphs.WORDS, SPLITS).append("a", events.get(0));
+        try (NativePipeline pipeline = start(folder, source, before, NO_SNAPSHOTS_MILLIS)) {
+            awaitCounted(pipeline, before, EVENTS);
+        }
+        copy(folder, early);
+        MemorySink sink = before.afterCrash();
+        source = new MemorySource(TestGraphs.WORDS, SPLITS).append("a", events.get(0));
+        try (NativePipeline pipeline = start(folder, source, sink, NO_SNAPSHOTS_MILLIS)) {
+            source.append("b", events.get(1).subList(0, EVENTS / 2));
+            awaitCounted(pipeline, sink, EVENTS + EVENTS / 2);
+            source.append("b", events.get(1).subList(EVENTS / 2, EVENTS));
+            awaitCounted(pipeline, sink, 2 * EVENTS);
+            if (fault.equals("record")) {
+                copy(folder, left);
+            }
         }
         if (fault.equals("snapshot")) {
+            copy(folder, left);
             Path newest = left.resolve("snapshot-" + newest(left, "snapshot-"));
             Files.delete(newest);
-            Files.move(left.resolve("snapshot-" + newest(left, "snapshot-")), newest);
+            Files.move(early.resolve("snapshot-" + newest(early, "snapshot-")), newest);
         } else {
             Path log = left.resolve("epochs-" + newest(left, "epochs-"));
             byte[] bytes = Files.readAllBytes(log);
@@ -238,7 +253,7 @@ class SurvivalTest {
             Files.write(log, Arrays.copyOf(bytes, first));
             Files.write(log, Arrays.copyOfRange(bytes, second, bytes.length), StandardOpenOption.APPEND);
         }
-        MemorySink after = sink;
+        MemorySink after = sink.afterCrash();
         assertThatThrownBy(() -> {
                     try (NativePipeline pipeline = start(left, source(new Random(10)), after, 1_000)) {
                         pipeline.await();
@@ -246,6 +261,18 @@ class SurvivalTest {
                     assertEveryWordCountedOnce(after.rows());
                 })
                 .isNotNull();
+    }
+
+    private static void awaitCounted(NativePipeline pipeline, MemorySink sink, int eventCount)
+            throws InterruptedException {
+        sink.awaitRows(
+                rows -> {
+                    Map<Object, Long> counted = new HashMap<>();
+                    rows.forEach(row -> counted.put(row.value(0), (long) row.value(1)));
+                    return counted.values().stream().mapToLong(Long::longValue).sum() == eventCount;
+                },
+                Await.LIMIT);
+        assertThat(pipeline.state()).isEqualTo(NativePipeline.State.RUNNING);
     }
 
     private static long newest(Path folder, String prefix) throws IOException {
