@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -65,12 +66,18 @@ public final class Topics implements AutoCloseable {
         this.bootstrapServers = clients.bootstrapServers();
         this.timeout = timeout;
         this.clients = clients;
-        this.admin = clients.localLog().isPresent() ? null : clients.admin(timeout);
+        this.admin = clients.localLog().isPresent() ? null : connect();
+    }
+
+    /** Its first retries are quick, because {@link #awaitLeaders} usually has to wait for only a few milliseconds. */
+    private Admin connect() {
+        return clients.with(AdminClientConfig.RETRY_BACKOFF_MS_CONFIG, LISTING_INTERVAL.toMillis())
+                .admin(timeout);
     }
 
     private synchronized Admin admin() {
         if (admin == null) {
-            admin = clients.admin(timeout);
+            admin = connect();
         }
         return admin;
     }
@@ -92,7 +99,12 @@ public final class Topics implements AutoCloseable {
         try {
             TopicAdmin topics = new TopicAdmin(admin(), timeout);
             // The settings of other topics are the user's.
-            return Rights.isInternal(spec.name()) ? topics.createIfMissing(topic) : topics.createExactly(topic);
+            boolean isCreated =
+                    Rights.isInternal(spec.name()) ? topics.createIfMissing(topic) : topics.createExactly(topic);
+            if (isCreated) {
+                awaitLeaders(spec.name());
+            }
+            return isCreated;
         } catch (AuthorizationException | AuthenticationException e) {
             throw failed("create the topic '" + spec.name() + "'", e);
         } catch (InvalidPartitionsException | InvalidConfigurationException | PolicyViolationException e) {
@@ -119,6 +131,20 @@ public final class Topics implements AutoCloseable {
     private BrokerException interrupted(InterruptedException cause) {
         Thread.currentThread().interrupt();
         return new BrokerException(BROKER_AWAY, "Interrupted while waiting for " + bootstrapServers + ".", cause);
+    }
+
+    /**
+     * A broker lists a new topic before it accepts writes to it. If it refuses a producer's first batch and accepts the second, it refuses
+     * every retry of the first as out of order (KAFKA-15591). Only a partition's leader answers a request for offsets.
+     */
+    private void awaitLeaders(String name) {
+        try {
+            TopicDescription description = await(
+                    admin().describeTopics(List.of(name)).topicNameValues().get(name));
+            var unused = offsets(name, description.partitions().size(), OffsetSpec.latest());
+        } catch (ExecutionException e) {
+            // The topic has been created. Its clients report a lack of rights, or an outage.
+        }
     }
 
     /** The names of all topics but Kafka's internal ones, sorted. */

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.backbone.BrokerException.Reason;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.LocalTopics;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +51,19 @@ class TopicsTest {
         assertThat(info.isCompacted()).isFalse();
         assertThat(info.retainedOffsets()).isEqualTo(2);
         assertThat(topics.list()).contains("created");
+    }
+
+    @Test
+    void allPartitionsOfANewTopicAreServedAtOnce() {
+        List<TopicPartition> partitions = IntStream.range(0, 100)
+                .mapToObj(number -> new TopicPartition("wide", number))
+                .toList();
+        LocalTopics log = LocalTopics.of(KafkaClients.of(broker.bootstrapServers(), "test"))
+                .orElseThrow();
+
+        topics.create(TopicSpec.of("wide").withPartitions(partitions.size()));
+
+        assertThat(log.offsets(partitions, partition -> 0)).isPresent();
     }
 
     @Test
