@@ -113,6 +113,7 @@ class DatabaseGuideTest {
         try (FlinkProcesses flink = FlinkProcesses.start(checkpoints)) {
             run(next().replace("flink://localhost:8082", flink.place()));
             database.execute("UPDATE customers SET country = 'SE' WHERE id = 1");
+            assertThat(up.text("/api/tables/revenue/SE?wait=true")).contains("25.00");
             up.awaitRows("revenue", "SE 25.00", "NO 35.00");
             assertThat(run(next())).contains("revenue");
             run(next());

@@ -149,6 +149,31 @@ class DeployedJobTest {
     @Test
     @Tag("extended")
     @Tag("programs")
+    void aDeployedViewKeepsItsWarningAboutADeclaredType() throws Exception {
+        try (PostgresServer postgres = PostgresServer.start("wal_level=logical");
+                FlinkProcesses flink = FlinkProcesses.start(state);
+                RunningFolder up = new RunningFolder(folder, 0)) {
+            postgres.execute(
+                    "CREATE TYPE size AS ENUM ('small', 'large'); CREATE TABLE cups (id int PRIMARY KEY, size size); INSERT INTO cups VALUES (1, 'small')");
+            String file = CommandRun.file(folder, "largest.sql", """
+                    SET 'table.sql-dialect' = 'postgres';
+                    CREATE TABLE cups (id int PRIMARY KEY, size text) WITH ('connector' = 'postgres-cdc', 'hostname' = '127.0.0.1', 'port' = '%d',
+                      'username' = 'postgres', 'password' = 'unchecked', 'database-name' = 'postgres', 'table-name' = 'cups');
+                    CREATE MATERIALIZED VIEW largest AS SELECT max(size) AS size FROM cups;""".formatted(postgres.port()));
+            up.awaitRows("largest", "small");
+            String warning = "Table largest may differ from PostgreSQL's answer";
+            assertThat(up.text("/api/tables/largest")).contains(warning);
+
+            CommandRun run = CommandRun.of("deploy", file, "--to", flink.place());
+
+            assertThat(run.exitCode()).as(run.err()).isZero();
+            assertThat(up.text("/api/tables/largest?wait=true")).contains("small", warning);
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    @Tag("programs")
     void aJobShowsWholeTransactionsOfADatabase() throws Exception {
         try (PostgresServer postgres = PostgresServer.start("wal_level=logical");
                 FlinkProcesses flink = FlinkProcesses.start(state);
@@ -180,6 +205,14 @@ class DeployedJobTest {
                     TimeUnit.MILLISECONDS.sleep(20);
                 }
                 up.awaitRows("balance", "5 " + (2 * id + 1));
+                for (int change : List.of(1, 2, 3, 4, 0)) {
+                    changes.execute("UPDATE owed SET cents = " + (5 + change) + " WHERE id = 0");
+                    assertThat(up.get("/api/tables/balance?wait=true")
+                                    .at("/rows/0/cents")
+                                    .asInt())
+                            .as("read after its commit, on %s", place)
+                            .isEqualTo(5 + change);
+                }
             }
         }
     }

@@ -52,7 +52,7 @@ public final class DatabaseInput {
         return "transactions " + log.name();
     }
 
-    boolean has(int source) {
+    public boolean has(int source) {
         return sources.contains(source);
     }
 

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,21 +41,14 @@ public final class RemoteWriters {
             boolean isAligned,
             boolean hasCaughtUp) {}
 
-    /**
-     * @param latestOffsets where the partitions that the job reads at its own pace end now
-     * @param latestBoundaries the same for its databases
-     */
+    /** @param latestOffsets where the partitions that the job reads at its own pace end now */
     public RemoteWriters(
-            Timeline timeline,
-            String job,
-            List<Writer> writers,
-            Supplier<Map<String, Long>> latestOffsets,
-            Supplier<Map<String, Long>> latestBoundaries) {
+            Timeline timeline, String job, List<Writer> writers, Supplier<Map<String, Long>> latestOffsets) {
         this.timeline = timeline;
         this.job = job;
         this.writers = writers;
         Supplier<Map<String, Long>> latest = () -> {
-            Map<String, Long> all = new HashMap<>(latestBoundaries.get());
+            Map<String, Long> all = new HashMap<>();
             latestOffsets.get().forEach((key, end) -> all.put(Point.observedKeyOf(key), end));
             return all;
         };
@@ -72,6 +66,11 @@ public final class RemoteWriters {
             member.beginCatchUp();
             members.add(member);
         }
+    }
+
+    /** Names the databases of each pipeline, so that reads can wait for their commits. */
+    public void readDatabases(Function<String, List<DatabaseInput>> byPipeline) {
+        members.forEach(member -> member.readDatabases(byPipeline.apply(member.pipeline())));
     }
 
     public void publish(Delivery delivery) {

@@ -4,6 +4,7 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.engine.align.Cut;
+import io.millrace.engine.align.DatabaseInput;
 import io.millrace.engine.align.Member;
 import io.millrace.engine.align.SplitState;
 import io.millrace.engine.align.Timeline;
@@ -12,7 +13,6 @@ import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.CloseSteps;
 import io.millrace.engine.run.DatabaseSources;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,12 +23,13 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the server does for the input of a job: it runs the feeds of its sources, and chooses its {@link InputCut}s as a member of the
- * timeline. Used by one thread, except for {@link #latestBoundaries}.
+ * timeline. Used by one thread, except for {@link #caveats}.
  */
 public final class InputCutter implements AutoCloseable {
     /** Enough for the cuts of some minutes. A point of an older cut is published without what it says about the input. */
@@ -36,6 +37,7 @@ public final class InputCutter implements AutoCloseable {
 
     private static final long DISCOVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private final JobPlan plan;
     private final Timeline timeline;
     private final List<Input> inputs = new ArrayList<>();
     private final String idPrefix = UUID.randomUUID() + "/";
@@ -45,6 +47,7 @@ public final class InputCutter implements AutoCloseable {
     private final DatabaseSources databases;
     private final Member member;
 
+    private List<DatabaseInput> databaseInputs = List.of();
     private boolean hasStarted;
     private long discoveredNanos;
     private long lastNumber;
@@ -72,6 +75,7 @@ public final class InputCutter implements AutoCloseable {
 
     /** @param check whether all pipelines of the job can read a table */
     public InputCutter(JobPlan plan, Timeline timeline, String job, Member.SchemaCheck check) {
+        this.plan = plan;
         this.timeline = timeline;
         for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
             for (GraphNode.SourceNode node : plan.externalSources(pipeline)) {
@@ -109,7 +113,8 @@ public final class InputCutter implements AutoCloseable {
         }
         if (!hasStarted) {
             hasStarted = true;
-            member.readDatabases(databases.subscribe(() -> {}));
+            databaseInputs = databases.subscribe(() -> {});
+            member.readDatabases(databaseInputs);
         }
         return isReadable && (!tableSources.isEmpty() || !databases.isEmpty()) ? cut() : null;
     }
@@ -189,9 +194,26 @@ public final class InputCutter implements AutoCloseable {
         return id != null && id.startsWith(idPrefix) ? issued.get(Long.valueOf(id.substring(idPrefix.length()))) : null;
     }
 
-    /** By the key of each database, the id of its newest boundary. */
-    public Map<String, Long> latestBoundaries() {
-        return member.latestOffsets(new HashMap<>());
+    /** The databases that a pipeline reads; known after the first {@link #next}. */
+    public List<DatabaseInput> databases(String pipeline) {
+        return databaseInputs.stream()
+                .filter(database -> indexesOf(pipeline).anyMatch(database::has))
+                .toList();
+    }
+
+    /** The {@link Source#caveats} of a pipeline's sources. */
+    public List<String> caveats(String pipeline) {
+        return indexesOf(pipeline)
+                .boxed()
+                .flatMap(index -> inputs.get(index).source.caveats().stream())
+                .distinct()
+                .toList();
+    }
+
+    private IntStream indexesOf(String pipeline) {
+        return IntStream.range(0, inputs.size())
+                .filter(index ->
+                        plan.pipeline(inputs.get(index).pipeline).name().equals(pipeline));
     }
 
     /** What keeps the next cut from being made, for people; null if nothing does. */

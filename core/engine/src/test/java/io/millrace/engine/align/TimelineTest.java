@@ -119,7 +119,6 @@ class TimelineTest {
                             List.of(
                                     new RemoteWriters.Writer(job + 1, Set.of(job + 1), ""),
                                     new RemoteWriters.Writer(job + 2, Set.of(job + 2), "")),
-                            Map::of,
                             Map::of));
         }
 
@@ -136,8 +135,8 @@ class TimelineTest {
 
     /** Has a job deliver the table of a pipeline up to an offset of its source. */
     private LongConsumer jobOf(String name) {
-        RemoteWriters job = new RemoteWriters(
-                timeline, name, List.of(new RemoteWriters.Writer(name, Set.of(name), "")), Map::of, Map::of);
+        RemoteWriters job =
+                new RemoteWriters(timeline, name, List.of(new RemoteWriters.Writer(name, Set.of(name), "")), Map::of);
         return offset -> {
             pipelines.get(name).committed.put(offset, new Epoch(null, offset, Map.of(), new long[1]));
             job.publish(new RemoteWriters.Delivery(

@@ -138,6 +138,12 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     @Override
+    public List<String> caveats(String pipeline) {
+        JobLink link = linksByPipeline.get(pipeline);
+        return link == null ? List.of() : link.caveats(pipeline);
+    }
+
+    @Override
     public @Nullable Long stalledSinceMillis(String pipeline) {
         JobLink link = linksByPipeline.get(pipeline);
         return link == null ? null : link.stalledSinceMillis();

@@ -117,6 +117,11 @@ final class JobLink implements AutoCloseable {
                         .leftOutRows();
     }
 
+    List<String> caveats(String pipeline) {
+        InputCutter own = cutter;
+        return own == null ? List.of() : own.caveats(pipeline);
+    }
+
     @Nullable
     Long stalledSinceMillis() {
         return HostedStatuses.stalledSinceMillis(spec, status, System.currentTimeMillis());
@@ -148,8 +153,12 @@ final class JobLink implements AutoCloseable {
                 return true; // the record is about to be removed
             }
             status = newest;
-            publishPoint(log, newest == null ? null : newest.point());
-            cutInput(log, known.plan(), newest);
+            try {
+                cutInput(
+                        log, known.plan(), newest); // first, so that the databases are known before a read sees a point
+            } finally {
+                publishPoint(log, newest == null ? null : newest.point());
+            }
             return true;
         } catch (InterruptedException e) {
             throw e;
@@ -218,10 +227,10 @@ final class JobLink implements AutoCloseable {
             boolean isFirst = publishedEpoch < 0;
             publishedEpoch = point.epoch();
             RemoteWriters own = published == null
-                    ? new RemoteWriters(
-                            server.timeline(), deployment.name(), writers, this::latestOffsets, this::latestBoundaries)
+                    ? new RemoteWriters(server.timeline(), deployment.name(), writers, this::latestOffsets)
                     : published;
             published = own;
+            Optional.ofNullable(cutter).ifPresent(current -> own.readDatabases(current::databases));
             RemoteWriters.Delivery delivery = delivery(point);
             own.publish(delivery);
             if (delivery.hasCaughtUp()) {
@@ -278,11 +287,6 @@ final class JobLink implements AutoCloseable {
             }
         }
         return offsets;
-    }
-
-    private Map<String, Long> latestBoundaries() {
-        InputCutter own = cutter;
-        return own == null ? Map.of() : own.latestBoundaries();
     }
 
     @Override

@@ -230,14 +230,11 @@ final class ProjectReads implements ReadPoints {
                                 .map(RemotePipelines.Hosted::script)
                                 .orElse(null);
                 warnings.addAll(LeftOutWarnings.of(table, pipeline, elsewhere.leftOutRows(pipeline), script, timeline));
+                warnings.addAll(differences(table, elsewhere.caveats(pipeline), script));
             } else {
                 warnings.addAll(
                         LeftOutWarnings.of(table, pipeline, supervisor.leftOutRows(), supervisor::script, timeline));
-                for (String caveat : timeline.caveatsOf(pipeline)) {
-                    if (promisesPostgres(supervisor.script())) {
-                        warnings.add("Table " + table.name() + " may differ from PostgreSQL's answer: " + caveat);
-                    }
-                }
+                warnings.addAll(differences(table, timeline.caveatsOf(pipeline), supervisor::script));
                 if (supervisor.hasFaultyPlan()) {
                     warnings.add("Table " + table.name() + " may have wrong rows: pipeline " + pipeline
                             + " runs a faulty plan of an earlier release. See 'millrace status'.");
@@ -250,6 +247,15 @@ final class ProjectReads implements ReadPoints {
     @Override
     public Optional<String> pendingWriter(TableDescriptor table) {
         return Optional.ofNullable(timeline.writerWithoutPoint(table.topic()));
+    }
+
+    private static List<String> differences(
+            TableDescriptor table, List<String> caveats, Supplier<@Nullable PlannedScript> script) {
+        return caveats.isEmpty() || !promisesPostgres(script.get())
+                ? List.of()
+                : caveats.stream()
+                        .map(caveat -> "Table " + table.name() + " may differ from PostgreSQL's answer: " + caveat)
+                        .toList();
     }
 
     private static boolean promisesPostgres(@Nullable PlannedScript script) {

@@ -88,6 +88,11 @@ public interface RemotePipelines extends AutoCloseable {
         return Map.of();
     }
 
+    /** See {@link io.millrace.dataflow.Source#caveats}; for a hosted pipeline. */
+    default List<String> caveats(String pipeline) {
+        return List.of();
+    }
+
     /** What a job has published last, with the plan whose nodes it describes. */
     record Published(JobPlan plan, JobStatus status) {}
 
