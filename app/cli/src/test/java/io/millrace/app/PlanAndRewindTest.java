@@ -70,7 +70,7 @@ class PlanAndRewindTest {
                 CREATE TABLE prices (item STRING, cents INT, PRIMARY KEY (item) NOT ENFORCED) WITH ('connector' = 'upsert-kafka',
                   'topic' = 'prices', 'key.format' = 'json', 'value.format' = 'json', 'properties.bootstrap.servers' = '${BROKER}');
                 INSERT INTO prices SELECT item, MAX(cents) FROM listed GROUP BY item;""");
-        try (RunningFolder running = new RunningFolder(shop, 4, "--wait-for-apply")) {
+        try (RunningFolder running = new RunningFolder(shop.resolve("."), 4, "--wait-for-apply")) {
             up = running;
             sell("north", 10, "2001-01-01 08:00");
             sell("south", 5, "2001-01-01 09:00");

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the statement of an HTTP request in a session of its own. */
@@ -39,10 +40,12 @@ final class HttpQueries implements SqlQueries {
 
     private final ServedTables tables;
     private final DuckDatabase database;
+    private final BooleanSupplier isStarting;
 
-    HttpQueries(ServedTables tables, DuckDatabase database) {
+    HttpQueries(ServedTables tables, DuckDatabase database, BooleanSupplier isStarting) {
         this.tables = tables;
         this.database = database;
+        this.isStarting = isStarting;
     }
 
     @Override
@@ -69,7 +72,7 @@ final class HttpQueries implements SqlQueries {
                     .join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof SqlFailure failure) {
-                throw refusal(failure, query.sql());
+                throw refusal(isStarting.getAsBoolean() ? failure.duringStart() : failure, query.sql());
             }
             throw e.getCause() instanceof ApiException refused ? refused : e;
         }

@@ -33,7 +33,7 @@ public final class SqlEndpoint implements AutoCloseable {
         this.database = new DuckDatabase(
                 tables, memoryBytes, new Pace(tables), edits == null ? ProjectRelations.NONE : edits.relations());
         this.server = new WireServer(address, tables, database, isFromHere, edits, acls);
-        this.queries = new HttpQueries(tables, database);
+        this.queries = new HttpQueries(tables, database, () -> edits != null && edits.isStarting());
     }
 
     /** Listens on the port, or on any free one if it is taken. */

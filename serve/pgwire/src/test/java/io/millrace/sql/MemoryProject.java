@@ -1,6 +1,8 @@
 package io.millrace.sql;
 
 import io.millrace.serve.http.HttpAddress;
+import io.millrace.serve.http.SqlQueries;
+import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
@@ -41,6 +43,10 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
 
     Connection connect(String options) throws SQLException {
         return Shop.connect(endpoint, options);
+    }
+
+    SqlQueries.Answer queryOverHttp(String sql) {
+        return endpoint.queries().answer(new SqlQueries.Query(sql, Map.of(), false, UserRights.ALL, null), 1);
     }
 
     String url() {

@@ -4,7 +4,9 @@ import static io.millrace.sql.Shop.error;
 import static io.millrace.sql.Shop.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.millrace.serve.http.ApiException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -64,10 +66,17 @@ class TransactionsTest {
             assertThat(Shop.error(one, "SELECT * FROM later"))
                     .startsWith("55000")
                     .contains("is starting", "later");
+            assertThat(httpStatusOf("SELECT * FROM later")).isEqualTo(503);
         } finally {
             project.isStarting = false;
         }
         assertThat(Shop.error(one, "SELECT * FROM later")).startsWith("42P01");
+        assertThat(httpStatusOf("SELECT * FROM later")).isEqualTo(400);
+    }
+
+    private static int httpStatusOf(String failingSql) {
+        return catchThrowableOfType(ApiException.class, () -> project.queryOverHttp(failingSql))
+                .status();
     }
 
     @Test

@@ -111,7 +111,7 @@ final class PlanCommand implements Callable<Integer> {
             }
             String answer = service.plan(name, comparesRows).toString();
             // Errors point into the files that the user has.
-            return read(Json.mapper().readTree(answer.replace(escaped(draft), escaped(from))));
+            return read(Json.mapper().readTree(answer.replace(escaped(draft.toRealPath()), escaped(from))));
         } finally {
             FileTrees.delete(draft);
         }

@@ -15,6 +15,8 @@ import io.millrace.serve.pipeline.ChangeControl.Point;
 import io.millrace.serve.pipeline.ChangeControl.Version;
 import io.millrace.serve.pipeline.ChangePlan;
 import io.millrace.serve.pipeline.PipelineStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,7 +76,13 @@ public final class ProjectChanges implements ChangeControl {
                     || !Files.isDirectory(drafts(files).resolve(draft))) {
                 throw new MillraceException(ErrorCode.NOT_FOUND, "There is no draft '" + draft + "'");
             }
-            files = drafts(files).resolve(draft);
+            try {
+                files = drafts(files)
+                        .resolve(draft)
+                        .toRealPath(); // as the client spells it, which replaces it in errors
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
         return new ChangePlanner(
                         context.runtime(),

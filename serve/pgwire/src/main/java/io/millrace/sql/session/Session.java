@@ -118,17 +118,9 @@ public final class Session implements AutoCloseable {
         transaction.writeWith(writes);
     }
 
-    /** What the client is told of a failure. Only a server that has started knows that a table does not exist. */
+    /** What the client is told of a failure. */
     public SqlFailure reported(SqlFailure failure) {
-        return failure.state() == SqlState.UNKNOWN_TABLE
-                        && writes != null
-                        && writes.editor().project().isStarting()
-                ? new SqlFailure(
-                        SqlState.SQL_UNAVAILABLE,
-                        "the server is starting, and does not serve all its tables yet: " + failure.getMessage(),
-                        "Try again when GET /ready returns 200.",
-                        failure.offset())
-                : failure;
+        return writes != null && writes.editor().project().isStarting() ? failure.duringStart() : failure;
     }
 
     /** Lets the queries of this thread call the session's functions, and see the other connections. */

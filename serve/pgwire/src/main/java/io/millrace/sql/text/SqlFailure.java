@@ -31,6 +31,17 @@ public final class SqlFailure extends RuntimeException {
                 "Pipelines write them. Send events to a topic, or change the pipeline's SQL file.");
     }
 
+    /** What the client is told while the server starts. Only a server that has started knows that a table does not exist. */
+    public SqlFailure duringStart() {
+        return state == SqlState.UNKNOWN_TABLE
+                ? new SqlFailure(
+                        SqlState.SQL_UNAVAILABLE,
+                        "the server is starting, and does not serve all its tables yet: " + getMessage(),
+                        "Try again when GET /ready returns 200.",
+                        offset)
+                : this;
+    }
+
     public SqlState state() {
         return state;
     }
