@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -48,29 +47,22 @@ public final class BrokersBench {
         EXTERNAL_UNCOUNTED
     }
 
-    public record Pair(double embeddedCpuSeconds, double externalCpuSeconds) {
-        double ratio() {
-            return externalCpuSeconds / embeddedCpuSeconds;
+    public record Pair(double embeddedCpuSeconds, double externalCpuSeconds) implements CpuPair {
+        @Override
+        public double baselineSeconds() {
+            return embeddedCpuSeconds;
+        }
+
+        @Override
+        public double variantSeconds() {
+            return externalCpuSeconds;
         }
     }
 
     public record Result(int events, List<Pair> pairs, double medianRatio) {
         /** For people. */
         public String text() {
-            StringBuilder text = new StringBuilder(String.format(
-                    Locale.ROOT,
-                    "CPU seconds for %,d events%n%10s %10s %8s%n",
-                    events,
-                    "embedded",
-                    "external",
-                    "ratio"));
-            pairs.forEach(pair -> text.append(String.format(
-                    Locale.ROOT,
-                    "%10.1f %10.1f %8.2f%n",
-                    pair.embeddedCpuSeconds(),
-                    pair.externalCpuSeconds(),
-                    pair.ratio())));
-            return text + String.format(Locale.ROOT, "median ratio: %.2f%n", medianRatio);
+            return CpuPair.report(events, "embedded", "external", pairs);
         }
     }
 
@@ -92,8 +84,7 @@ public final class BrokersBench {
                     cpuSeconds(settings, SQL, events, Broker.EMBEDDED),
                     cpuSeconds(settings, SQL, events, Broker.EXTERNAL)));
         }
-        double[] ratios = pairs.stream().mapToDouble(Pair::ratio).sorted().toArray();
-        return new Result(events, pairs, (ratios[(pairCount - 1) / 2] + ratios[pairCount / 2]) / 2);
+        return new Result(events, pairs, CpuPair.medianRatio(pairs));
     }
 
     /** @param sql has {@link #SOURCE}, and a view {@code total} whose column {@code n} counts the events */

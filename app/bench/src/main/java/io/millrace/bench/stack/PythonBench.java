@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
@@ -29,23 +28,21 @@ public final class PythonBench {
     private final int events;
     private final Consumer<String> progress;
 
-    public record Pair(double sqlCpuSeconds, double pythonCpuSeconds) {
-        double ratio() {
-            return pythonCpuSeconds / sqlCpuSeconds;
+    public record Pair(double sqlCpuSeconds, double pythonCpuSeconds) implements CpuPair {
+        @Override
+        public double baselineSeconds() {
+            return sqlCpuSeconds;
+        }
+
+        @Override
+        public double variantSeconds() {
+            return pythonCpuSeconds;
         }
     }
 
     public record Result(int events, List<Pair> pairs, double medianRatio) {
         public String text() {
-            StringBuilder text = new StringBuilder(String.format(
-                    Locale.ROOT, "CPU seconds for %,d events%n%10s %10s %8s%n", events, "SQL", "Python", "ratio"));
-            pairs.forEach(pair -> text.append(String.format(
-                    Locale.ROOT,
-                    "%10.1f %10.1f %8.2f%n",
-                    pair.sqlCpuSeconds(),
-                    pair.pythonCpuSeconds(),
-                    pair.ratio())));
-            return text + String.format(Locale.ROOT, "median ratio: %.2f%n", medianRatio);
+            return CpuPair.report(events, "SQL", "Python", pairs);
         }
     }
 
@@ -68,8 +65,7 @@ public final class PythonBench {
             progress.accept("pair " + (pairs.size() + 1) + " of " + pairCount + " ...");
             pairs.add(new Pair(cpuSeconds(view("cents * 2 + 30")), cpuSeconds(FUNCTION + view("charge(cents)"))));
         }
-        double[] ratios = pairs.stream().mapToDouble(Pair::ratio).sorted().toArray();
-        return new Result(events, pairs, (ratios[(pairCount - 1) / 2] + ratios[pairCount / 2]) / 2);
+        return new Result(events, pairs, CpuPair.medianRatio(pairs));
     }
 
     /** It gives the number of events if the results are right. */

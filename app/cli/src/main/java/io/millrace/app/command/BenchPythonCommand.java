@@ -2,12 +2,9 @@ package io.millrace.app.command;
 
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.bench.stack.PythonBench;
-import io.millrace.data.ErrorCode;
-import io.millrace.data.MillraceException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** {@code millrace bench python}: what a Python function over arrays costs. */
 @Command(
@@ -19,27 +16,16 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class BenchPythonCommand implements Callable<Integer> {
-    @Option(
-            names = "--events",
-            paramLabel = "N",
-            description = "Events of each measurement, and of its warm-up. Default: ${DEFAULT-VALUE}.")
-    private int events = 3_000_000;
-
-    @Option(
-            names = "--pairs",
-            paramLabel = "N",
-            description = "How often both are measured. Default: ${DEFAULT-VALUE}.")
-    private int pairs = 3;
+    @Mixin
+    private BenchPairOptions size = new BenchPairOptions();
 
     @Mixin
     private BenchProcessOptions options = new BenchProcessOptions();
 
     @Override
     public Integer call() throws Exception {
-        if (events < 1 || pairs < 1) {
-            throw new MillraceException(ErrorCode.USAGE, "--events and --pairs must be at least 1");
-        }
-        PythonBench.Result result = new PythonBench(options.server(), events, new Terminal()::say).run(pairs);
+        size.validate();
+        PythonBench.Result result = new PythonBench(options.server(), size.events, new Terminal()::say).run(size.pairs);
         System.out.print(result.text());
         options.write(result);
         return 0;

@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class BenchSubscribersCommand implements Callable<Integer> {
-    private static final int PAIRS = 3;
 
     @Option(
             names = "--changes",
@@ -26,15 +25,21 @@ final class BenchSubscribersCommand implements Callable<Integer> {
             description = "Changes in each measurement. Default: ${DEFAULT-VALUE}.")
     private int changes = 30_000;
 
+    @Option(
+            names = "--pairs",
+            paramLabel = "N",
+            description = "How often both are measured. Default: ${DEFAULT-VALUE}.")
+    private int pairs = 3;
+
     @Mixin
     private BenchProcessOptions options = new BenchProcessOptions();
 
     @Override
     public Integer call() throws Exception {
-        if (changes < 1) {
-            throw new MillraceException(ErrorCode.USAGE, "--changes must be at least 1");
+        if (changes < 1 || pairs < 1) {
+            throw new MillraceException(ErrorCode.USAGE, "--changes and --pairs must be at least 1");
         }
-        List<SubscribersBench.Result> results = new SubscribersBench(options.server(), changes).run(PAIRS);
+        List<SubscribersBench.Result> results = new SubscribersBench(options.server(), changes).run(pairs);
         results.forEach(result -> System.out.printf(
                 Locale.ROOT,
                 "%,6d subscribers: %,6.0f CPU microseconds for each change, %d threads%n",
