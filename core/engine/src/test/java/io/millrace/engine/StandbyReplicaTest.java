@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.engine.recovery.StateFolder;
-import io.millrace.engine.run.StandbyReplica;
 import io.millrace.engine.run.PipelineSettings;
+import io.millrace.engine.run.StandbyReplica;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.MemorySink;
@@ -153,7 +153,8 @@ class StandbyReplicaTest {
     }
 
     private StandbyReplica follow(MemorySource source) throws IOException {
-        return StandbyReplica.start("words", TestGraphs.wordCount(source, new MemorySink(TestGraphs.COUNTS)), folder, 1);
+        return StandbyReplica.start(
+                "words", TestGraphs.wordCount(source, new MemorySink(TestGraphs.COUNTS)), folder, 1);
     }
 
     private NativePipeline start(@Nullable StandbyReplica follower, long snapshotMillis) {

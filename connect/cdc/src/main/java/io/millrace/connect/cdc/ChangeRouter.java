@@ -34,7 +34,11 @@ final class ChangeRouter implements AutoCloseable {
     private final Map<StreamTable, NetChanges> netChanges = new HashMap<>();
 
     ChangeRouter(
-            StreamState state, TableChecks checks, Catalog catalog, List<StreamTable> tables, @Nullable Backfill backfill) {
+            StreamState state,
+            TableChecks checks,
+            Catalog catalog,
+            List<StreamTable> tables,
+            @Nullable Backfill backfill) {
         this.state = state;
         this.checks = checks;
         this.catalog = catalog;
@@ -77,7 +81,8 @@ final class ChangeRouter implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality") // comparing the fields would cost as much as converting the row
     private void applyRow(StreamTable table, String name, Struct change) throws Exception {
         Struct row = change.getStruct(change.get("after") == null ? "before" : "after");
-        Schema before = row == null ? null : table.rowSchemas.put(backfill == null ? name : "backfill " + name, row.schema());
+        Schema before =
+                row == null ? null : table.rowSchemas.put(backfill == null ? name : "backfill " + name, row.schema());
         if (row != null && before != row.schema()) {
             form.forgetRows();
             if (before != null

@@ -207,7 +207,8 @@ final class DatabaseOrigin implements FeedOrigin {
         });
     }
 
-    private static @Nullable Start begin(Backfill.Context stream, StreamTable table, LogCursor cursor) throws Exception {
+    private static @Nullable Start begin(Backfill.Context stream, StreamTable table, LogCursor cursor)
+            throws Exception {
         if (isCurrent(table)) {
             stream.checks().inspect(table);
         }
