@@ -67,8 +67,7 @@ class LauncherTest {
     @Test
     void theLauncherAndTheManualNameModulesThatExist() throws Exception {
         String pom = Files.readString(ROOT.resolve("pom.xml"));
-        for (String file :
-                List.of("millrace", "HACKING.md", "CONFORMANCE.md", "docs/design/tests.md", "docs/benchmarks.md")) {
+        for (String file : List.of("millrace", "HACKING.md", "CONFORMANCE.md", "docs/design/tests.md")) {
             assertThat(Pattern.compile(" -pl (\\S+)")
                             .matcher(Files.readString(ROOT.resolve(file)))
                             .results())

@@ -226,6 +226,17 @@ class ManualTextTest {
     }
 
     @Test
+    void theReadmeRepeatsTheMediansOfTheBenchmarks() {
+        String medians = Page.read("docs/benchmarks.md").text().replaceAll(" \\([\\d,.]+–[\\d,.]+\\)", "");
+
+        assertThat(found(
+                        "(?m)^(\\| [^|]+(?:\\| [\\d,.]+ )+\\|)$",
+                        Page.read("README.md").text()))
+                .isNotEmpty()
+                .allSatisfy(row -> assertThat(medians).contains(row));
+    }
+
+    @Test
     void usersPagesNameNoCommits() {
         assertThat(Stream.concat(pages.stream(), Stream.of(Page.read("CHANGELOG.md"))))
                 .allSatisfy(page -> assertThat(found("[ (]((?=\\d*[a-f])(?=[a-f]*\\d)[0-9a-f]{7,8})\\b", page.prose()))
