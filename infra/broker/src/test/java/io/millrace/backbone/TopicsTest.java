@@ -58,12 +58,16 @@ class TopicsTest {
         List<TopicPartition> partitions = IntStream.range(0, 100)
                 .mapToObj(number -> new TopicPartition("wide", number))
                 .toList();
-        LocalTopics log = LocalTopics.of(KafkaClients.of(broker.bootstrapServers(), "test"))
-                .orElseThrow();
+        try (EmbeddedBroker own = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+                Topics creator = Topics.of(own)) {
+            var unused = own.shareLog();
+            LocalTopics log = LocalTopics.of(KafkaClients.of(own.bootstrapServers(), "test"))
+                    .orElseThrow();
 
-        topics.create(TopicSpec.of("wide").withPartitions(partitions.size()));
+            creator.create(TopicSpec.of("wide").withPartitions(partitions.size()));
 
-        assertThat(log.offsets(partitions, partition -> 0)).isPresent();
+            assertThat(log.offsets(partitions, partition -> 0)).isPresent();
+        }
     }
 
     @Test

@@ -153,9 +153,9 @@ final class JobLink implements AutoCloseable {
                 return true; // the record is about to be removed
             }
             status = newest;
+            // The cut comes first, so that the databases are known before a read sees a point.
             try {
-                cutInput(
-                        log, known.plan(), newest); // first, so that the databases are known before a read sees a point
+                cutInput(log, known.plan(), newest);
             } finally {
                 publishPoint(log, newest == null ? null : newest.point());
             }

@@ -77,9 +77,8 @@ public final class ProjectChanges implements ChangeControl {
                 throw new MillraceException(ErrorCode.NOT_FOUND, "There is no draft '" + draft + "'");
             }
             try {
-                files = drafts(files)
-                        .resolve(draft)
-                        .toRealPath(); // as the client spells it, which replaces it in errors
+                // The client replaces this path in errors, so both have to spell it alike.
+                files = drafts(files).resolve(draft).toRealPath();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
