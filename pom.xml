@@ -94,7 +94,7 @@
     <tribuo.version>4.3.2</tribuo.version>
     <junit.version>5.14.1</junit.version>
     <!-- The first tier of the tests. .ci/parts has the others. -->
-    <groups>!programs &amp; !isolated &amp; (!slow | smoke)</groups>
+    <groups>!gate &amp; !programs &amp; !isolated &amp; (!slow | smoke)</groups>
     <excludedGroups>extended</excludedGroups>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <errorprone.version>2.42.0</errorprone.version>
@@ -912,6 +912,33 @@
       </activation>
       <build>
         <plugins>
+          <!-- The compiler plugin cannot read its exclusions from a file, so this joins the module's lines into one pattern. -->
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>null-unchecked</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <property name="main.sources" location="${project.build.sourceDirectory}" basedir="${maven.multiModuleProjectDirectory}" relative="true" />
+                    <loadfile property="null.unchecked" srcFile="${maven.multiModuleProjectDirectory}/dev/null-unchecked.txt" quiet="true">
+                      <filterchain>
+                        <tokenfilter delimOutput="|">
+                          <containsregex pattern="^${main.sources}/(.*)" replace="\1" />
+                        </tokenfilter>
+                      </filterchain>
+                    </loadfile>
+                    <property name="null.unchecked" value="none" />
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
@@ -929,8 +956,8 @@
               </compilerArgs>
             </configuration>
             <executions>
-              <!-- NullAway checks the main sources of every package that is not exempt. It is a compilation of its own, because Error
-                   Prone as the compiler cannot load further checks; a module without such a package skips it. The goal is
+              <!-- NullAway checks every main source that is not exempt. It is a compilation of its own, because Error
+                   Prone as the compiler cannot load further checks; a module without such a source skips it. The goal is
                    testCompile because compile would make its output the module's artifact. -->
               <execution>
                 <id>nullaway</id>
@@ -944,32 +971,8 @@
                   </compileSourceRoots>
                   <outputDirectory>${project.build.directory}/nullaway</outputDirectory>
                   <generatedTestSourcesDirectory>${project.build.directory}/nullaway-generated</generatedTestSourcesDirectory>
-                  <!-- Packages from before the check, without their subpackages. This list only shrinks. -->
                   <testExcludes>
-                    <exclude>org/apache/**</exclude>
-                    <exclude>io/millrace/*.java</exclude>
-                    <exclude>%regex[(?x) io/millrace/(
-                      access | app | app/command | app/control | app/demo | app/deploy | app/flink | app/install
-                      | app/pipeline | app/service | app/settings | app/sql | backbone | bench/checksum |
-                      bench/event | bench/keys | bench/nexmark | bench/run | connect | connect/avro |
-                      connect/builtin | connect/cdc | connect/faker | connect/feed | connect/file |
-                      connect/flink | connect/format | connect/format/csv | connect/format/json |
-                      connect/format/raw | connect/host | connect/iceberg | connect/jdbc | connect/kafka |
-                      connect/kinesis | connect/mqtt | connect/onnx | connect/openai | connect/opensearch |
-                      connect/parquet | connect/plugin | connect/protobuf | connect/pulsar | connect/redis |
-                      connect/registry | connect/s3 | connect/testkit | connect/webhook | connect/worker | data
-                      | dataflow | distribution | engine | engine/epoch | engine/factory | engine/graph |
-                      engine/recovery | engine/run | expression | expression/code | expression/function |
-                      expression/regexp | expression/runtime | expression/user | flink | flink/cluster |
-                      flink/job | operators | operators/aggregate | operators/join | operators/lateral |
-                      operators/match | operators/over | operators/process | operators/rank | operators/sort |
-                      operators/window | plan | plan/changelog | plan/expression | plan/json | plan/spec |
-                      planner | planner/collect | registry | registry/avro | registry/http | registry/json |
-                      registry/protobuf | registry/schema | registry/store | serve | serve/alert | serve/browse
-                      | serve/http | serve/log | serve/notify | serve/objective | serve/pipeline | serve/table |
-                      sql | sql/duck | sql/session | sql/table | sql/text | sql/type | sql/wire | state |
-                      testkit
-                    )/\w+(-info)?\.java]</exclude>
+                    <exclude>%regex[(${null.unchecked})]</exclude>
                   </testExcludes>
                   <proc>none</proc>
                   <annotationProcessorPaths combine.self="override">
@@ -1023,7 +1026,7 @@
         <groups />
       </properties>
     </profile>
-    <!-- -Dextended also runs the tests of the scheduled run. -->
+    <!-- -Dextended also runs the longest tests. -->
     <profile>
       <id>extended</id>
       <activation>
