@@ -69,7 +69,7 @@ public final class Topics implements AutoCloseable {
         this.admin = clients.localLog().isPresent() ? null : connect();
     }
 
-    /** Its first retries are quick, because {@link #awaitLeaders} usually has to wait for only a few milliseconds. */
+    /** Its first retries are quick, because a new topic usually has its leaders within a few milliseconds. */
     private Admin connect() {
         return clients.with(AdminClientConfig.RETRY_BACKOFF_MS_CONFIG, LISTING_INTERVAL.toMillis())
                 .admin(timeout);
@@ -99,12 +99,7 @@ public final class Topics implements AutoCloseable {
         try {
             TopicAdmin topics = new TopicAdmin(admin(), timeout);
             // The settings of other topics are the user's.
-            boolean isCreated =
-                    Rights.isInternal(spec.name()) ? topics.createIfMissing(topic) : topics.createExactly(topic);
-            if (isCreated) {
-                awaitLeaders(spec.name());
-            }
-            return isCreated;
+            return Rights.isInternal(spec.name()) ? topics.createIfMissing(topic) : topics.createExactly(topic);
         } catch (AuthorizationException | AuthenticationException e) {
             throw failed("create the topic '" + spec.name() + "'", e);
         } catch (InvalidPartitionsException | InvalidConfigurationException | PolicyViolationException e) {
@@ -131,20 +126,6 @@ public final class Topics implements AutoCloseable {
     private BrokerException interrupted(InterruptedException cause) {
         Thread.currentThread().interrupt();
         return new BrokerException(BROKER_AWAY, "Interrupted while waiting for " + bootstrapServers + ".", cause);
-    }
-
-    /**
-     * A broker lists a new topic before it accepts writes to it. If it refuses a producer's first batch and accepts the second, it refuses
-     * every retry of the first as out of order (KAFKA-15591). Only a partition's leader answers a request for offsets.
-     */
-    private void awaitLeaders(String name) {
-        try {
-            TopicDescription description = await(
-                    admin().describeTopics(List.of(name)).topicNameValues().get(name));
-            var unused = offsets(name, description.partitions().size(), OffsetSpec.latest());
-        } catch (ExecutionException e) {
-            // The topic has been created. Its clients report a lack of rights, or an outage.
-        }
     }
 
     /** The names of all topics but Kafka's internal ones, sorted. */

@@ -2,6 +2,7 @@ package io.millrace.kafka;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +21,10 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -114,7 +118,29 @@ public final class TopicAdmin {
             return false;
         }
         awaitMetadata(names -> names.contains(topic.name()));
+        if (isCreated) {
+            awaitLeaders(topic.name());
+        }
         return isCreated;
+    }
+
+    /**
+     * A broker lists a new topic before it accepts writes to it. If it refuses a producer's first batch and accepts the second, it refuses
+     * every retry of the first as out of order (KAFKA-15591). Only a partition's leader answers a request for offsets.
+     */
+    private void awaitLeaders(String topic) throws InterruptedException {
+        try {
+            Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+            for (TopicDescription description :
+                    await(admin.describeTopics(List.of(topic)).allTopicNames()).values()) {
+                description
+                        .partitions()
+                        .forEach(each -> ends.put(new TopicPartition(topic, each.partition()), OffsetSpec.latest()));
+            }
+            await(admin.listOffsets(ends).all());
+        } catch (KafkaException e) {
+            LOG.debug("Topic {} has been created. Its clients report a lack of rights, or an outage.", topic, e);
+        }
     }
 
     private static NewTopic with(NewTopic topic, Map<String, String> settings) {

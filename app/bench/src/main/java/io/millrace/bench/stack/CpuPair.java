@@ -14,8 +14,11 @@ interface CpuPair {
     }
 
     static double medianRatio(List<? extends CpuPair> pairs) {
-        double[] ratios = pairs.stream().mapToDouble(CpuPair::ratio).sorted().toArray();
-        return (ratios[(ratios.length - 1) / 2] + ratios[ratios.length / 2]) / 2;
+        return median(pairs.stream().mapToDouble(CpuPair::ratio).sorted().toArray());
+    }
+
+    static double median(double[] sorted) {
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 
     /** A table of the pairs under two headings, and their median ratio. */

@@ -66,12 +66,12 @@ public final class ReadersBench {
 
         private String line(String name, String unit, ToDoubleFunction<Run> figure) {
             double[] sorted = runs.stream().mapToDouble(figure).sorted().toArray();
-            double median = (sorted[sorted.length / 2] + sorted[(sorted.length - 1) / 2]) / 2;
+
             return String.format(
                     Locale.ROOT,
                     "%-30s %,8.1f %-5s (%,.1f to %,.1f)%n",
                     name,
-                    median,
+                    CpuPair.median(sorted),
                     unit,
                     sorted[0],
                     sorted[sorted.length - 1]);
