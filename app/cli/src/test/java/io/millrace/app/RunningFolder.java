@@ -120,6 +120,16 @@ public final class RunningFolder implements AutoCloseable {
                 .body();
     }
 
+    /** The same over TLS, with a user's login or a token. */
+    String textFor(HttpClient https, String bearer, String path) throws Exception {
+        return https.send(
+                        request(place.url().replace("http:", "https:") + path)
+                                .header("Authorization", "Bearer " + bearer)
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
     JsonNode get(String path) throws Exception {
         return ExactJson.MAPPER.readTree(text(path));
     }

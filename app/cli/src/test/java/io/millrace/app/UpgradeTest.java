@@ -3,6 +3,7 @@ package io.millrace.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.access.AccessFolder;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.base.Json;
 import io.millrace.kafka.KafkaClients;
@@ -113,6 +114,25 @@ class UpgradeTest {
             rightViewsKeepTheirHistory(up);
             addsNewSalesToOldTotals(up);
         }
+    }
+
+    @Test
+    @Tag("gate")
+    @Tag("programs")
+    void aKilledSecuredProjectOfE4b8c00aResumes() throws Exception {
+        unzip("secured-e4b8c00a.zip", folder);
+
+        new SecuredSample(folder, folder.resolve("shop"), folder.resolve("secure")).assertResumes();
+    }
+
+    @Test
+    @Tag("gate")
+    @Tag("programs")
+    void aBackupOfE4b8c00aIsRestoredAndResumes() throws Exception {
+        unzip("secured-e4b8c00a.zip", folder);
+        CommandRun.succeed("restore", folder.resolve("backup").toString(), draft.toString());
+
+        new SecuredSample(folder, draft, AccessFolder.of(draft)).assertResumes("--confirm-restore");
     }
 
     private void exportsTheCommitLog(RunningFolder up) throws Exception {

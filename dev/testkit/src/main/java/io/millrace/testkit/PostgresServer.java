@@ -1,6 +1,7 @@
 package io.millrace.testkit;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,18 +25,43 @@ public final class PostgresServer implements AutoCloseable {
      * @param settings as in {@code postgresql.conf}, such as {@code wal_level=logical}
      */
     public static PostgresServer start(String... settings) throws Exception {
-        Path program = RequiredProgram.find("postgresql", "postgres").toRealPath();
+        return start(PostgresServer::initialize, RequiredProgram.find("postgresql", "postgres"), settings);
+    }
+
+    /** The same with a copy of a data directory, which any user must be able to read. Needs the major version that wrote it. */
+    public static PostgresServer startFrom(Path original, String... settings) throws Exception {
+        return start(
+                (programs, data) -> {
+                    ServerProcess.run(List.of("cp", "-R", original.toString(), data));
+                    ServerProcess.run(List.of("chmod", "700", data));
+                },
+                RequiredProgram.findPostgres(
+                        Files.readString(original.resolve("PG_VERSION")).strip()),
+                settings);
+    }
+
+    @FunctionalInterface
+    private interface DataDirectory {
+        void create(Path programs, String path) throws Exception;
+    }
+
+    private static void initialize(Path programs, String data) throws Exception {
+        ServerProcess.run(List.of(
+                programs.resolve("initdb").toString(),
+                "--pgdata=" + data,
+                "--username=" + USER,
+                "--auth=trust",
+                "--encoding=UTF8",
+                "--no-locale",
+                "--no-sync"));
+    }
+
+    private static PostgresServer start(DataDirectory directory, Path found, String... settings) throws Exception {
+        Path program = found.toRealPath();
         Path programs = program.resolveSibling("");
         ServerProcess process = ServerProcess.start((port, folder) -> {
             String data = folder.resolve("data").toString();
-            ServerProcess.run(List.of(
-                    programs.resolve("initdb").toString(),
-                    "--pgdata=" + data,
-                    "--username=" + USER,
-                    "--auth=trust",
-                    "--encoding=UTF8",
-                    "--no-locale",
-                    "--no-sync"));
+            directory.create(programs, data);
             List<String> command = new ArrayList<>(List.of(program.toString(), "-D", data, "-p", port.toString()));
             for (String setting : defaults()) {
                 command.addAll(List.of("-c", setting));

@@ -46,7 +46,19 @@ public final class RequiredProgram {
 
     /** A Python that has a module, which Debian has as {@code python3-MODULE}. */
     public static Path findPython(String module) {
-        return find(new String[] {"python3"}, "apt-get install python3-" + module, python -> canImport(python, module));
+        return find(
+                new String[] {"python3"},
+                "apt-get install python3-" + module,
+                python -> succeeds(python.toString(), "-c", "import " + module));
+    }
+
+    /** The server of one major version of PostgreSQL. */
+    static Path findPostgres(String major) {
+        return find(
+                new String[] {"postgres"},
+                "apt-get install postgresql-" + major,
+                server ->
+                        succeeds("sh", "-c", "\"$1\" --version | grep -qF \") $2.\"", "sh", server.toString(), major));
     }
 
     /** Skips the test that asks if {@code MILLRACE_TEST_HIDE} names the program; for a server that a test downloads itself. */
@@ -62,14 +74,9 @@ public final class RequiredProgram {
         return Assumptions.abort(reason);
     }
 
-    private static boolean canImport(Path python, String module) {
+    private static boolean succeeds(String... command) {
         try {
-            return new ProcessBuilder(python.toString(), "-c", "import " + module)
-                            .start()
-                            .onExit()
-                            .join()
-                            .exitValue()
-                    == 0;
+            return new ProcessBuilder(command).start().onExit().join().exitValue() == 0;
         } catch (IOException e) {
             return false;
         }
