@@ -55,7 +55,7 @@ fi
 if [ -x "$root/.ci/test-summary" ] && "$root/.ci/test-summary" "$began"; then
   case "$whole $* " in
     *" -Dslow"* | *" -Dextended"* | *" -Dtest="* | *" -Dgroups="*) ;;
-    true*) echo "That was the first tier. './mvnw verify -Dslow' runs the slow tests too, and '.ci/run' all that CI runs." ;;
+    true*) echo "That was the first tier. './mvnw verify -Dslow' runs the slow tests too, and '.ci/run' the gate of CI." ;;
   esac
 fi
 exit "$status"

@@ -17,10 +17,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [verify, engine, isolated, connectors, packages, server]
+        part: [gate, engine, isolated, connectors, packages, server, extended-engine, extended-connectors, extended-server, cluster, extended-isolated]
     name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 45
     # .ci/run installs Debian's packages as root, and tests the image and a second machine in namespaces of its own.
     container:
       image: debian:12
@@ -46,7 +46,7 @@ jobs:
           key: maven-${{ matrix.part }}-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-${{ matrix.part }}-
       - name: Cache the programs that Debian lacks
-        if: matrix.part != 'verify'
+        if: matrix.part != 'gate'
         uses: actions/cache@v4
         with:
           path: /opt/millrace-test-programs
@@ -55,10 +55,11 @@ jobs:
       - name: Keep this build out of the cache
         run: rm -rf "$CI_MAVEN_REPOSITORY/io/millrace"
       - name: Keep the test reports
-        if: failure()
+        if: failure() || hashFiles('target/flaky/*') != ''
         uses: actions/upload-artifact@v4
         with:
           name: test-reports-${{ matrix.part }}
           path: |
             target/build.log
+            **/target/first-failures
             **/target/surefire-reports

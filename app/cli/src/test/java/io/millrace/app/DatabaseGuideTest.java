@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows the guide from a PostgreSQL database to a tested project with a dashboard, and to a Flink cluster and back. */
 @Tag("slow")
 @Tag(RequiredProgram.TAG)
+@Tag("cluster")
 class DatabaseGuideTest {
     private static final String PAGE = "docs/guides/database.md";
     private static final Pattern FILE_NAME = Pattern.compile("Save this as (\\S+)\\.\n");

@@ -53,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The same SQL file on a real Flink cluster over Kafka. */
 @Tag("slow")
+@Tag("cluster")
 class DeployTest {
     private static final int HALF = 2_000;
     private static final String LAST_LINE = """

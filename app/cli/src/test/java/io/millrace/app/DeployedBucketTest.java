@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A job of the native engine reads and writes files in a real MinIO, on a cluster that has no library for S3. */
 @Tag("programs")
 @Tag("extended")
+@Tag("cluster")
 class DeployedBucketTest {
     private static final int ROWS_PER_FILE = 100;
     private static final String SQL = """

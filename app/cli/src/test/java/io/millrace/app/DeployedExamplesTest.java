@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 @Tag("extended")
+@Tag("cluster")
 class DeployedExamplesTest {
     private static final Path EXAMPLES =
             Path.of("../..", "examples").toAbsolutePath().normalize();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The native engine in the tasks of a real Flink cluster, while events keep coming. */
 @Tag("slow")
+@Tag("cluster")
 class DeployedJobTest {
     private static final List<String> PROJECT = List.of();
     private static final List<String> BOOKS = List.of("books");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A project in three layers moves to a real Flink cluster one layer at a time, loses its TaskManager, and moves back, while events keep coming. */
 @Tag("slow")
 @Tag("extended")
+@Tag("cluster")
 class DeployedLayersTest {
     private static final int HISTORY = 60_000;
     private static final int SHOPS = 7;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code millrace verify} of views and sinks that run in a job on a real Flink cluster, while events keep coming. */
 @Tag("slow")
 @Tag("extended")
+@Tag("cluster")
 class DeployedVerifyTest {
     private static final String CLICKS = """
             CREATE TABLE clicks (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH ('connector' = 'kafka', 'topic' = 'clicks',

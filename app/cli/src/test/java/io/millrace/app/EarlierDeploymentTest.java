@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("extended")
+@Tag("cluster")
 class EarlierDeploymentTest {
     private static final String SAMPLE = "src/test/resources/deployment-58da9967.zip";
     private static final String JAR = "till-e2b68592.jar";

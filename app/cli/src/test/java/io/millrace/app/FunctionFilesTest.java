@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Functions in Python and Java as files of a running project. */
 @Tag("programs")
 @Tag("slow")
+@Tag("cluster")
 class FunctionFilesTest {
     private static final String PYTHON = """
             from millrace import function

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Moves that do not go as planned. The events expire before each, so only the state can give the right tables. */
 @Tag("slow")
 @Tag("extended")
+@Tag("cluster")
 class InterruptedMoveTest {
     private static final List<String> FILES = List.of("books", "copy");
     private static final List<String> STEPS_THERE =

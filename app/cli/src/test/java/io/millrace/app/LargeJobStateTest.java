@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("extended")
+@Tag("cluster")
 class LargeJobStateTest {
     private static final int KEYS = Integer.getInteger("state.keys", 200_000);
     private static final int PAD_LENGTH = 256;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Parts of a project move to a real Flink cluster and back at random, between edits, restarts, lost TaskManagers and expired events. */
 @Tag("slow")
 @Tag("extended")
+@Tag("cluster")
 class RandomMovesTest {
     private static final List<String> PROJECT = List.of();
     private static final List<String> BOOKS = List.of("books");

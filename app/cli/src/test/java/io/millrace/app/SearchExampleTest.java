@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The example {@code examples/search}: what changes in a real PostgreSQL arrives in a real OpenSearch. */
 @Tag("programs")
 @Tag("extended")
+@Tag("cluster")
 class SearchExampleTest {
     private static final Path EXAMPLE = Path.of("../..", "examples", "search");
 

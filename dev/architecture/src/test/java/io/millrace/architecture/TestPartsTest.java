@@ -18,9 +18,9 @@ import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.support.descriptor.EngineDescriptor;
 import org.junit.platform.launcher.TagFilter;
 
-/** Every test runs exactly once: in the first tier, in a part of {@code .ci/parts}, or on the schedule. */
+/** Every test runs exactly once: in a part of the gate, or of the full run. */
 class TestPartsTest {
-    private static final String SCHEDULED = "extended";
+    private static final String EXTENDED = "extended";
     private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"?([^\")]*)");
     private static final Pattern CLASS_TAG = Pattern.compile("(?m)^@Tag\\(\"?([^\")]*)");
     private static final String TEST_METHOD = "@(Test|ParameterizedTest|TestFactory|RepeatedTest|ArchTest)\\b";
@@ -28,7 +28,7 @@ class TestPartsTest {
     /** Their nested classes are samples, which they run themselves. */
     private static final Set<String> WITH_SAMPLES = Set.of("LeakCheckTest", "TestTimeoutTest");
 
-    private record Part(String name, String folders, String tags) {
+    private record Part(String run, String name, String folders, String tags) {
         boolean runs(MavenModule module, Set<String> tagsOfTest) {
             EngineDescriptor test = new EngineDescriptor(UniqueId.forEngine("any"), "any") {
                 @Override
@@ -56,20 +56,18 @@ class TestPartsTest {
 
     /** A test can inherit tags, so this tries every combination of those that its module uses. */
     @Test
-    void everyTestBelongsToOnePartOrToTheScheduledRun() throws IOException {
+    void everyTestBelongsToOnePart() throws IOException {
         List<Part> parts = parts();
         for (MavenModule module : MavenModule.ALL) {
-            Set<String> used = new HashSet<>();
+            Set<String> used = new HashSet<>(Set.of(EXTENDED)); // the contracts of another module have it
             sources(module).forEach(source -> used.addAll(source.tags(TAG)));
-            used.remove(SCHEDULED);
+
             for (Set<String> tags : subsets(used)) {
                 assertThat(parts.stream().filter(part -> part.runs(module, tags)))
                         .as("the parts that run a test of %s with the tags %s", module.folder(), tags)
                         .hasSize(1);
             }
         }
-        assertThat(property("excludedGroups")).isEqualTo(SCHEDULED);
-        assertThat(MavenModule.ROOT.resolve(".ci/soak")).content().contains("-Dgroups='" + SCHEDULED + " & ");
     }
 
     @Test
@@ -105,7 +103,7 @@ class TestPartsTest {
             for (Source source : sources(module)) {
                 Set<String> tags = source.tags(CLASS_TAG);
                 if (oracles.contains(source.name())
-                        && Stream.of("programs", "isolated", SCHEDULED).noneMatch(tags::contains)) {
+                        && Stream.of("programs", "isolated", "gate", EXTENDED).noneMatch(tags::contains)) {
                     assertThat(first.runs(module, tags))
                             .as("%s is in the first tier", source.name())
                             .isTrue();
@@ -118,13 +116,19 @@ class TestPartsTest {
     void theHostedWorkflowRunsEveryPart() throws IOException {
         assertThat(MavenModule.ROOT.resolve(".github/workflows/ci.yml"))
                 .content()
-                .contains(parts().stream().map(Part::name).collect(Collectors.joining(", ", "part: [", "]")));
+                .contains(parts().stream()
+                        .map(part -> part.run().equals("gate") ? part.run() : part.name())
+                        .distinct()
+                        .collect(Collectors.joining(", ", "part: [", "]")));
     }
 
     private static List<Part> parts() throws IOException {
         return Stream.concat(
-                        Stream.of(new Part("verify", ".*", property("groups"))),
-                        lines(".ci/parts").map(line -> new Part(line[0], line[1], line[2])))
+                        Stream.of(new Part(
+                                "gate", "verify", ".*", property("groups") + " & !" + property("excludedGroups"))),
+                        lines(".ci/parts")
+                                .filter(line -> line.length == 5)
+                                .map(line -> new Part(line[0], line[1], line[3], line[4])))
                 .toList();
     }
 
@@ -136,7 +140,7 @@ class TestPartsTest {
     private static Stream<String[]> lines(String file) throws IOException {
         return Files.readAllLines(MavenModule.ROOT.resolve(file)).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .map(line -> line.split(" +", 3));
+                .map(line -> line.split(" +", 5));
     }
 
     private static List<Source> sources(MavenModule module) throws IOException {

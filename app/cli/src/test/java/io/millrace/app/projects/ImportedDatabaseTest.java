@@ -49,6 +49,7 @@ class ImportedDatabaseTest {
     private Path folder;
 
     @Test
+    @Tag("gate")
     void theViewsOfPostgresRunAndReadsWaitForItsCommits() throws Exception {
         try (PostgresServer database = PostgresServer.start("wal_level=logical")) {
             database.execute(SHOP);

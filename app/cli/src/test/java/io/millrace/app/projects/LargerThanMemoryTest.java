@@ -57,10 +57,20 @@ class LargerThanMemoryTest {
         }
     }
 
-    /** The probes of a round find rows on disk, and wait there for the rows of later rounds. */
     @Test
     void aJoinWithTenTimesTheHeapIsExact() throws Exception {
-        long keys = 10 * HEAP_BYTES / TEXT_BYTES;
+        joinThroughKills(10 * HEAP_BYTES, KILLS);
+    }
+
+    @Test
+    @Tag("gate")
+    void aJoinBeyondTheHeapIsExact() throws Exception {
+        joinThroughKills(5 * HEAP_BYTES / 4, 2);
+    }
+
+    /** The probes of a round find rows on disk, and wait there for the rows of later rounds. */
+    private void joinThroughKills(long stateBytes, int kills) throws Exception {
+        long keys = stateBytes / TEXT_BYTES;
         start(source("ids")
                 + source("probes")
                 + """
@@ -70,15 +80,15 @@ class LargerThanMemoryTest {
                 """.formatted(TEXT.formatted("p.id + w.id"), TEXT.formatted("2 * id")));
         long count = 0;
         long total = 0;
-        for (int round = 0; round < KILLS; round++) {
+        for (int round = 0; round < kills; round++) {
             send("probes", sample(round, keys));
-            sendAndKill(round, keys);
+            sendAndKill(round, kills, keys);
             count += sample(round, keys).count();
             total += sample(round, keys).sum();
         }
 
         assertThat(query("SELECT n, total FROM results")).containsExactly(count, total);
-        assertThat(largestOwnerBytes()).isGreaterThanOrEqualTo(10 * HEAP_BYTES);
+        assertThat(largestOwnerBytes()).isGreaterThanOrEqualTo(stateBytes);
     }
 
     @Test
@@ -88,7 +98,7 @@ class LargerThanMemoryTest {
                 + " AS payload FROM ids GROUP BY id;");
         for (int round = 0; round < KILLS; round++) {
             send("ids", sample(round, keys));
-            sendAndKill(round, keys);
+            sendAndKill(round, KILLS, keys);
         }
 
         assertThat(query("""
@@ -167,9 +177,9 @@ class LargerThanMemoryTest {
     }
 
     /** Sends a round's share of the keys, and kills the server when it has processed half of them. */
-    private void sendAndKill(int round, long keys) throws Exception {
-        long half = status().path("rowsIn").asLong() + keys / KILLS / 2;
-        send("ids", LongStream.range(keys * round / KILLS, keys * (round + 1) / KILLS));
+    private void sendAndKill(int round, int rounds, long keys) throws Exception {
+        long half = status().path("rowsIn").asLong() + keys / rounds / 2;
+        send("ids", LongStream.range(keys * round / rounds, keys * (round + 1) / rounds));
         Await.until("half is read", LIMIT, () -> status().path("rowsIn").asLong() >= half);
         server.close();
         server = new Server(folder, server.brokerPort(), JVM_OPTIONS);

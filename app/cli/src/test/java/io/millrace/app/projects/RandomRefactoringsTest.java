@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("programs")
-@Tag("extended")
+@Tag("gate")
 class RandomRefactoringsTest {
     private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
     private static final int SEEDS = Integer.getInteger("oracle.seeds", 8);
