@@ -210,6 +210,71 @@ class RefactoringTest extends RefactoringCase {
     }
 
     @Test
+    @Tag("gate")
+    void anySubsetOfLayersIsRenamedInOneEdit() throws Exception {
+        String project = """
+                CREATE MATERIALIZED VIEW $valid%1$d AS SELECT shop, cents FROM $sales WHERE cents > 0;
+                CREATE MATERIALIZED VIEW $pairs%2$d AS SELECT v.shop, s.cents FROM $valid%1$d AS v JOIN $sales AS s ON s.cents = v.cents;
+                CREATE TABLE $total%3$d AS SELECT p.shop, SUM(s.cents) AS cents FROM $pairs%2$d AS p JOIN $sales AS s ON s.shop = p.shop GROUP BY p.shop""";
+        String ship = "INSERT INTO $hook SELECT cents FROM $pairs%d";
+        begin("subset_");
+        write("$views.sql", project.formatted(0, 0, 0));
+        write("$ship.sql", ship.formatted(0));
+        awaitRunning("$views");
+        sell(1, 2);
+        awaitRows("$total0", "north 6");
+        awaitReceived(1, 2);
+        expire("$valid0", "$pairs0", "$views");
+
+        write("$views.sql", project.formatted(1, 1, 1));
+        write("$ship.sql", ship.formatted(1));
+        sell(4);
+        awaitRows("$total1", "north 21");
+        awaitReceived(1, 2, 4);
+
+        up.close();
+        write("$views.sql", project.formatted(2, 2, 1));
+        rename("$ship.sql", "$send.sql");
+        write("$send.sql", ship.formatted(2));
+        assertThat(plan(folder).out()).contains(named("It replaces $pairs1"));
+        up = new RunningFolder(folder);
+        sell(8);
+        awaitRows("$total1", "north 60");
+        awaitRows("$pairs2", "north 1", "north 2", "north 4", "north 8");
+        awaitReceived(1, 2, 4, 8);
+    }
+
+    @Test
+    void aViewWhoseNameAndQueryChangeTogetherWaitsAlsoAfterARestart() throws Exception {
+        String view = "CREATE MATERIALIZED VIEW $%s AS SELECT SUM(cents) AS cents FROM $sales WHERE cents > %d;";
+        begin("net_");
+        write("$views.sql", view.formatted("first", 0));
+        awaitRunning("$first");
+        sell(1, 2);
+        awaitRows("$first", "3");
+        expire("$first");
+
+        // No state is dropped here, so the added view starts.
+        String added = view.formatted("added", -1);
+        write("$views.sql", view.formatted("second", 0) + added);
+        sell(4);
+        awaitRows("$second", "7");
+        awaitRows("$added", "4");
+
+        write("$views.sql", view.formatted("third", -2) + added);
+        awaitProblem("$third", "waits for a decision", "removed $second", "'$sales' no longer has");
+        up.close();
+        assertThat(command("plan").out()).contains(named("removed $second"));
+        up = new RunningFolder(folder);
+        awaitProblem("$third", "waits for a decision");
+
+        assertThat(command("apply", "$third", "--rebuild").exitCode()).isZero();
+        awaitRows("$third", "4");
+        sell(8);
+        awaitRows("$added", "12");
+    }
+
+    @Test
     void aReaderThatHasNoSnapshotYetContinuesThroughTheRenameOfAColumn() throws Exception {
         String all = "CREATE MATERIALIZED VIEW $all AS SELECT cents AS %s FROM $sales;";
         String copy = "CREATE MATERIALIZED VIEW $copy AS SELECT %s AS cents FROM $all";

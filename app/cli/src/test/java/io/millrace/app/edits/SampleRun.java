@@ -64,7 +64,8 @@ final class SampleRun {
             } else {
                 run.sinks.keySet().removeIf(table -> !mapping.isUnchanged(table));
                 try (StateFolder target = StateFolder.open(folder.resolve("new"), "sample")) {
-                    StateMigration.fork(Retention.refill(mapping, next), source, target, List.of(), List.of());
+                    StateMigration.fork(
+                            Retention.refill(mapping, next), source, target, List.of(), List.of(), List.of());
                 }
             }
         }

@@ -24,6 +24,8 @@ enum Ingredient {
     /** Another query over any tables. */
     EDIT_INPUTS,
     RENAME_VIEW,
+    /** Renames any subset of the tables in one edit. */
+    RENAME_VIEWS,
     RENAME_COLUMN,
     RENAME_FILE,
     /** Moves a statement to another file, splits a file, or joins two. */

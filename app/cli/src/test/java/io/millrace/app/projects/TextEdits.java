@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +116,7 @@ final class TextEdits {
                         ? null
                         : replace(text, table, sameInputs(table.query()));
             case RENAME_VIEW -> rename(text, table, table.named(name("n"), table.column()));
+            case RENAME_VIEWS -> renameSubset(text);
             case RENAME_COLUMN ->
                 table.kind().isSink() ? null : rename(text, table, table.named(table.name(), "c" + names++));
             case RENAME_FILE -> moveAll(text, table.file(), file());
@@ -164,6 +166,19 @@ final class TextEdits {
                 "rename %s.%s to %s.%s".formatted(table.name(), table.column(), renamed.name(), renamed.column()),
                 text.with(renamed),
                 true);
+    }
+
+    private Edit renameSubset(ProjectText text) {
+        ProjectText renamed = text;
+        StringJoiner description = new StringJoiner(", ", "rename ", "");
+        for (Table table : text.tables()) {
+            if (text.isUsed(table) && random.nextInt(3) > 0) {
+                String name = name("n");
+                renamed = renamed.with(table.named(name, table.column()));
+                description.add(table.name() + " to " + name);
+            }
+        }
+        return new Edit(description.toString(), renamed, true);
     }
 
     private Edit move(ProjectText text, Table table) {

@@ -157,22 +157,23 @@ public final class StateMigration implements StateCopy.Renaming {
      *
      * @param target a folder without state
      * @param destinations those of the new version
+     * @param moves the sources that the new version reads in a copy
      */
     public static void fork(
             RefillPlan refill,
             StateFolder source,
             StateFolder target,
             List<Destination> destinations,
-            List<Transition.Skip> skips)
+            List<Transition.Skip> skips,
+            List<SourceMove> moves)
             throws IOException {
         SnapshotExtent snapshot;
-        FillSize size;
+        StateMigration migration;
         try (SpillFolder spill = new SpillFolder()) {
             spill.cancelWaiting();
             target.spilledFiles().attach(spill);
-            StateMigration migration = new StateMigration(refill.kept(), source, spill, List.of());
+            migration = new StateMigration(refill.kept(), source, spill, moves);
             snapshot = StateCopy.fork(source, migration.from.keys(), target, migration);
-            size = migration.size;
         }
         Transition.Fill unfinished = Transition.read(source.files()).fill();
         if (unfinished != null
@@ -196,7 +197,11 @@ public final class StateMigration implements StateCopy.Renaming {
                 copy.begin(epoch, rows);
             }
         }
-        Transition.forked(epoch, refill.fill(epoch, size), skips).write(target.files());
+        Transition.forked(
+                        epoch,
+                        refill.fill(epoch, migration.size),
+                        skips.stream().map(migration::moved).toList())
+                .write(target.files());
     }
 
     @Override

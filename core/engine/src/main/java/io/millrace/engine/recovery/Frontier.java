@@ -39,6 +39,13 @@ public record Frontier(Map<String, Long> positions, Map<String, LastEvent> lastE
         return copy;
     }
 
+    /** The same place in a copy of the source's log. The last events are left out, since a copied event may have other bytes. */
+    Frontier moved(SourceMove move) {
+        Map<String, Long> inCopy = new TreeMap<>();
+        positions.forEach((split, position) -> inCopy.put(move.split(split), move.position(split, position)));
+        return new Frontier(inCopy, Map.of(), move.notes(notes), watermark);
+    }
+
     Frontier withWatermark(long millis) {
         return new Frontier(positions, lastEvents, notes, millis);
     }

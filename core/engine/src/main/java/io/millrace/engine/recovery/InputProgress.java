@@ -2,6 +2,7 @@ package io.millrace.engine.recovery;
 
 import io.millrace.dataflow.SourceCoverage;
 import io.millrace.engine.graph.Graph;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +106,36 @@ public record InputProgress(String lineage, long epoch, Map<String, Frontier> so
         return sources.values().stream()
                 .flatMap(source -> Stream.ofNullable(source.positions().get(split)))
                 .min(Long::compare);
+    }
+
+    /** The same progress in the copy of one source's log, whose splits have other names. A second call changes nothing. */
+    public InputProgress moved(SourceMove move) {
+        List<Step> movedSteps = new ArrayList<>();
+        for (Step step : steps) {
+            Map<String, List<SourceCoverage.Range>> ranges = new TreeMap<>(step.ranges());
+            ranges.replaceAll((source, read) ->
+                    read.stream().map(range -> moved(range, move)).toList());
+            movedSteps.add(new Step(step.epoch(), moved(step.changes(), move), ranges));
+        }
+        return new InputProgress(lineage, epoch, moved(sources, move), arrived, movedSteps);
+    }
+
+    private static Map<String, Frontier> moved(Map<String, Frontier> frontiers, SourceMove move) {
+        Map<String, Frontier> moved = new TreeMap<>(frontiers);
+        moved.replaceAll(
+                (source, at) -> at.positions().keySet().stream().anyMatch(move::hasSplit) ? at.moved(move) : at);
+        return moved;
+    }
+
+    private static SourceCoverage.Range moved(SourceCoverage.Range range, SourceMove move) {
+        String split = range.split();
+        return move.hasSplit(split)
+                ? new SourceCoverage.Range(
+                        move.split(split),
+                        move.position(split, range.from()),
+                        move.position(split, range.to()),
+                        range.events())
+                : range;
     }
 
     public InputProgress withSources(Map<String, Frontier> others) {

@@ -148,16 +148,9 @@ public final class StateCopy {
                 select(epoch.watermarks(), watermark -> isKept(watermark.source())));
     }
 
-    /** Fingerprints are left out, since a copied event may have other bytes. */
     private Frontier moved(int node, Frontier source) {
         SourceMove move = renaming.moveOf(node);
-        if (move == null) {
-            return source;
-        }
-        Map<String, Long> positions = new TreeMap<>();
-        source.positions()
-                .forEach((split, position) -> positions.put(move.split(split), move.position(split, position)));
-        return new Frontier(positions, Map.of(), move.notes(source.notes()));
+        return move == null ? source : source.moved(move);
     }
 
     private EpochRecord moved(EpochRecord epoch) {

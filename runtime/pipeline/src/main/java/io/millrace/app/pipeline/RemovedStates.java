@@ -34,11 +34,16 @@ public final class RemovedStates {
 
     /** Notes the time of the removal, unless it is known, or the pipeline has never run. */
     public void markRemoved(String pipeline, long nowMillis) {
+        markRemoved(pipeline, nowMillis, List.of());
+    }
+
+    /** The same with the pipelines that the edit has added. */
+    public void markRemoved(String pipeline, long nowMillis, List<String> added) {
         states.of(pipeline)
                 .update(manifest -> manifest.removal() != null
                                 || manifest.versions().history().isEmpty()
                         ? manifest
-                        : manifest.withRemoval(new Removal(nowMillis, false)));
+                        : manifest.withRemoval(new Removal(nowMillis, false, added)));
     }
 
     /** The project defines the pipeline again, so whatever state it still has stays, even if it cannot start yet. */

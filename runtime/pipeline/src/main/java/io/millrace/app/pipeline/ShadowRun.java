@@ -135,7 +135,7 @@ public final class ShadowRun implements AutoCloseable {
                 .toList();
         try (StateFolder source = PipelineStates.open(folder.resolve("source"), pipeline);
                 StateFolder target = PipelineStates.open(folder.resolve(name), pipeline)) {
-            StateMigration.fork(refill(side), source, target, destinations, skips);
+            StateMigration.fork(refill(side), source, target, destinations, skips, List.of());
         }
         Outputs outputs = new Outputs(
                 destinations,

@@ -358,23 +358,30 @@ public final class StateTransitions {
     }
 
     /** Gives a version that is not the current one a fork of the current state, in place of any that it has. */
-    public void fork(String pipeline, PlannedScript script, RefillPlan refill) {
+    public void fork(String pipeline, PlannedScript script, RefillPlan refill, List<SourceMove> moves) {
         change(pipeline, () -> {
             retireAbandoned(pipeline, "");
-            replaceState(pipeline, script, states.folderOf(pipeline).orElseThrow(), refill, states.skips(pipeline));
+            replaceState(
+                    pipeline, script, states.folderOf(pipeline).orElseThrow(), refill, states.skips(pipeline), moves);
         });
         Steps.done("state forked");
     }
 
     private void fork(
-            String pipeline, Path from, Path to, PlannedScript script, RefillPlan refill, List<Transition.Skip> skips)
+            String pipeline,
+            Path from,
+            Path to,
+            PlannedScript script,
+            RefillPlan refill,
+            List<Transition.Skip> skips,
+            List<SourceMove> moves)
             throws IOException {
         Path links = to.resolveSibling("source-" + to.getFileName());
         try {
             StateLinks.linkNewest(from, links);
             try (StateFolder source = PipelineStates.open(links, pipeline);
                     StateFolder target = PipelineStates.open(to, pipeline)) {
-                StateMigration.fork(refill, source, target, destinations(script), skips);
+                StateMigration.fork(refill, source, target, destinations(script), skips, moves);
             }
             states.savePlan(to, script);
         } finally {
@@ -388,7 +395,12 @@ public final class StateTransitions {
      * @param from null to start without state; only the events that its own expired state has skipped are skipped again
      * @param refill null to start without state
      */
-    public void inherit(String pipeline, PlannedScript script, @Nullable Path from, @Nullable RefillPlan refill) {
+    public void inherit(
+            String pipeline,
+            PlannedScript script,
+            @Nullable Path from,
+            @Nullable RefillPlan refill,
+            List<SourceMove> moves) {
         String id = states.id(script);
         change(pipeline, () -> {
             if (from == null) {
@@ -397,7 +409,7 @@ public final class StateTransitions {
                 boolean hasExpired = Files.isDirectory(last) && !StateFolder.hasSnapshot(last);
                 List<Transition.Skip> skips =
                         hasExpired ? Transition.read(StateFiles.of(last)).skips() : List.of();
-                replaceState(pipeline, script, last, null, skips);
+                replaceState(pipeline, script, last, null, skips, moves);
             } else {
                 Path source = states.latest(from); // an earlier attempt may have replaced it
                 replaceState(
@@ -405,7 +417,8 @@ public final class StateTransitions {
                         script,
                         source,
                         refill,
-                        Transition.read(StateFiles.of(source)).skips());
+                        Transition.read(StateFiles.of(source)).skips(),
+                        moves);
             }
             states.begin(pipeline, states.versions(pipeline).following(id));
         });
@@ -440,6 +453,21 @@ public final class StateTransitions {
         }
     }
 
+    /** Has the logs of a version continue in the copies of renamed tables. Can be repeated. */
+    public void moveDeliveries(String pipeline, PlannedScript script, List<SourceMove> moves) {
+        for (SourceMove move : moves) {
+            change(pipeline, () -> {
+                for (DeliveryRecord record :
+                        delivered(pipeline).find(destinations(script)).values()) {
+                    InputProgress progress = record.progress();
+                    if (progress != null) {
+                        delivered(pipeline).update(record.withProgress(progress.moved(move)));
+                    }
+                }
+            });
+        }
+    }
+
     private Destination destination(PlannedScript script, String table) {
         return destinations(script).stream()
                 .filter(each -> each.table().equals(table))
@@ -467,13 +495,14 @@ public final class StateTransitions {
             PlannedScript script,
             Path from,
             @Nullable RefillPlan refill,
-            List<Transition.Skip> skips) {
+            List<Transition.Skip> skips,
+            List<SourceMove> moves) {
         states.of(pipeline).replaceState(states.id(script), target -> {
             if (refill == null) {
                 states.savePlan(target, script);
                 Transition.NONE.withSkips(skips).write(StateFiles.of(target));
             } else {
-                fork(pipeline, from, target, script, refill, skips);
+                fork(pipeline, from, target, script, refill, skips, moves);
             }
         });
     }
@@ -566,7 +595,7 @@ public final class StateTransitions {
         change(pipeline, () -> {
             retire(pipeline);
             delivered(pipeline).expectEmpty(destinations(script));
-            replaceState(pipeline, script, point.folder(), refill, skips);
+            replaceState(pipeline, script, point.folder(), refill, skips, List.of());
             Steps.done("state rewound");
             PipelineVersions now = states.versions(pipeline).running(id).following(id);
             states.begin(pipeline, now);

@@ -90,9 +90,9 @@ class TransitionCrashTest {
         RefillPlan refill = RefillPlan.exact(secondToThird, RefillPlan.Tables.CONTINUED);
         return Stream.of(
                 new Change("carry", states -> transitions(states).carry(NAME, third, secondToThird)),
-                new Change("fork", states -> transitions(states).fork(NAME, third, refill)),
+                new Change("fork", states -> transitions(states).fork(NAME, third, refill, List.of())),
                 new Change("inherit", states -> transitions(states)
-                        .inherit(NAME, third, states.folderOf(NAME).orElseThrow(), refill)),
+                        .inherit(NAME, third, states.folderOf(NAME).orElseThrow(), refill, List.of())),
                 new Change("take over", states -> transitions(states).takeOver(NAME, first)),
                 new Change("discard", states -> transitions(states).discard(NAME, first)),
                 new Change("roll back", states -> states.rollBack(NAME, second)),
@@ -245,7 +245,7 @@ class TransitionCrashTest {
         assertThat(StoredProgress.read(summary)).isEqualTo(progress);
         assertThat(transitions(states).continuedLogs(NAME, second)).containsExactly("audited");
 
-        transitions(states).inherit(NAME, second, null, null);
+        transitions(states).inherit(NAME, second, null, null, List.of());
         Objects.requireNonNull(states.open(NAME, second, RESUMES, false))
                 .folder()
                 .close();

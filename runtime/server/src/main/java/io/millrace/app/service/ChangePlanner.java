@@ -38,6 +38,7 @@ final class ChangePlanner {
     private final VersionChange.Context context;
     private final Predecessors predecessors;
     private final VersionChanges changes;
+    private final DroppedState droppedState;
 
     /** By pipeline: the version that has run last. */
     private final Map<String, PlannedScript> current = new TreeMap<>();
@@ -54,8 +55,10 @@ final class ChangePlanner {
         StoredVersions stored = new StoredVersions(project.states());
         this.graph = new ProjectGraph(runtime.traits(), () -> Predecessors.currentVersions(stored, plans));
         this.context = VersionChange.Context.of(runtime, project, graph, plans);
-        this.predecessors = new Predecessors(context, plans, graph, stored);
-        this.changes = new VersionChanges(context, predecessors, new Renames(context, plans, stored));
+        Renames renames = new Renames(context, plans, stored);
+        this.predecessors = new Predecessors(context, plans, graph, stored, renames);
+        this.droppedState = new DroppedState(context, plans, stored, predecessors);
+        this.changes = new VersionChanges(context, predecessors, renames);
         current.putAll(running);
         PipelineStates states = project.states();
         for (String name : states.pipelines()) {
@@ -84,7 +87,8 @@ final class ChangePlanner {
         }
         wanted.forEach((name, script) -> {
             try {
-                planPipeline(name, script, rows).ifPresent(pipeline -> found.put(name, pipeline));
+                planPipeline(name, script, rows)
+                        .ifPresent(pipeline -> found.put(name, unlessItDropsHistory(pipeline, script)));
             } catch (MillraceException | BrokerException e) {
                 found.put(name, error(name, e));
             }
@@ -184,6 +188,25 @@ final class ChangePlanner {
         }
     }
 
+    private ChangePlan.Pipeline unlessItDropsHistory(ChangePlan.Pipeline planned, PlannedScript script) {
+        String name = planned.name();
+        MillraceException reason = planned.action() == ChangePlan.Action.CREATE
+                ? droppedState.obstacle(name, script, changes.choiceFor(name, script))
+                : null;
+        return reason == null ? planned : waitingToStart(name, reason, new PlanParts(context.history(), script));
+    }
+
+    private static ChangePlan.Pipeline waitingToStart(String name, MillraceException reason, PlanParts parts) {
+        return new ChangePlan.Pipeline(
+                name,
+                ChangePlan.Action.DECIDE,
+                reason.getMessage(),
+                reason.hint(),
+                parts.withoutState(Set.of(), true),
+                List.of(),
+                List.of());
+    }
+
     private static ChangePlan.Pipeline error(String name, RuntimeException failure) {
         PipelineStatus.Problem problem = Failures.problem(name, failure, 0, null);
         return new ChangePlan.Pipeline(
@@ -236,8 +259,9 @@ final class ChangePlanner {
         } catch (MillraceException e) {
             message = (message == null ? "" : message + "\n") + "Its rows cannot be compared: " + e.getMessage();
         }
+        VersionChange rebuilt = verdict instanceof VersionChanges.Rebuild rebuild ? rebuild.change() : change;
         Set<String> replaced = context.appendOnly().of(script, plans.maintainedBy(name)).stream()
-                .filter(table -> !change.continued().contains(table.name()))
+                .filter(table -> !rebuilt.continued().contains(table.name()))
                 .map(ProjectGraph::topic)
                 .collect(Collectors.toSet());
         return Optional.of(new ChangePlan.Pipeline(
@@ -245,7 +269,7 @@ final class ChangePlanner {
                 reason == null ? ChangePlan.Action.REBUILD : ChangePlan.Action.DECIDE,
                 message,
                 reason == null ? null : reason.hint(),
-                parts.rebuilt(change, reason != null),
+                parts.rebuilt(rebuilt, reason != null),
                 dependents(script, replaced),
                 differences));
     }
@@ -255,14 +279,7 @@ final class ChangePlanner {
             String name, PlannedScript script, List<Predecessor> found, PlanParts parts) {
         VersionChanges.Verdict verdict = changes.decideStart(name, script, plans.maintainedBy(name), found);
         if (verdict instanceof VersionChanges.Wait wait) {
-            return new ChangePlan.Pipeline(
-                    name,
-                    ChangePlan.Action.DECIDE,
-                    wait.reason().getMessage(),
-                    wait.reason().hint(),
-                    parts.withoutState(Set.of(), true),
-                    List.of(),
-                    List.of());
+            return waitingToStart(name, wait.reason(), parts);
         }
         String replaces = "It replaces " + found.get(0).describe(name) + ".";
         VersionChange change = ((VersionChanges.Inherit) verdict).change();

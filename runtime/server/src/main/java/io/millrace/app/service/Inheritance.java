@@ -43,7 +43,14 @@ final class Inheritance {
                 List<Destination> continued = predecessor.tables().stream()
                         .filter(table -> !restarted.contains(table.table()))
                         .toList();
-                transitions.copyDeliveries(predecessor.pipeline(), pipeline, script, continued, context.runtime());
+                // Only the old sources can check positions in the topics of renamed tables.
+                PlannedScript checker = !continued.isEmpty()
+                                && predecessors
+                                        .overRenamedSources(predecessor.version(), pipeline, script)
+                                        .isPresent()
+                        ? predecessor.version().script()
+                        : script;
+                transitions.copyDeliveries(predecessor.pipeline(), pipeline, checker, continued, context.runtime());
             }
         }
         Map<String, List<Destination>> taken = new HashMap<>();

@@ -58,6 +58,12 @@ final class LayerHistory {
                 .orElse(null);
     }
 
+    /** Whether another stored version includes every event of the earlier one that cannot be read again. */
+    boolean isIncludedIn(Version other) {
+        return other.script().sources().stream()
+                .allMatch(source -> compare(source, other, new HashSet<>()).loss() == null);
+    }
+
     /** @param isShared whether the source has, at some depth, events that the earlier version has read */
     private record Comparison(boolean isShared, @Nullable String loss) {
         static final Comparison UNRELATED = new Comparison(false, null);

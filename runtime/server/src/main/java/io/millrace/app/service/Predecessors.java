@@ -40,6 +40,7 @@ final class Predecessors {
     private final ProjectGraph graph;
     private final StoredVersions stored;
     private final PipelineStates states;
+    private final Renames renames;
 
     /**
      * The version that was the last to write some of a script's tables.
@@ -65,7 +66,13 @@ final class Predecessors {
         }
     }
 
-    Predecessors(VersionChange.Context context, ProjectPlans plans, ProjectGraph graph, StoredVersions stored) {
+    Predecessors(
+            VersionChange.Context context,
+            ProjectPlans plans,
+            ProjectGraph graph,
+            StoredVersions stored,
+            Renames renames) {
+        this.renames = renames;
         this.context = context;
         this.plans = plans;
         this.graph = graph;
@@ -110,7 +117,7 @@ final class Predecessors {
         found.sort(Comparator.comparing((Predecessor each) -> !each.canFork())
                 .thenComparing(each -> -each.tables().size()));
         if (current == null && mayBeRenamed(pipeline, script, found)) {
-            underAnotherName(script, versions)
+            underAnotherName(pipeline, script, versions)
                     .filter(renamed -> found.isEmpty()
                             || found.get(0).hasExpired()
                             || !canResume(found.get(0).version())
@@ -220,7 +227,9 @@ final class Predecessors {
         if (sinks.isEmpty() || isEdit) {
             return List.of();
         }
-        StateMapping mapping = context.runtime().map(predecessor.version().script(), script);
+        StateMapping mapping = overRenamedSources(predecessor.version(), pipeline, script)
+                .map(Renames.Match::mapping)
+                .orElseGet(() -> context.runtime().map(predecessor.version().script(), script));
         return sinks.stream()
                 .filter(table -> mapping == null || !(mapping.isUnchanged(table) || mapping.formerName(table) != null))
                 .toList();
@@ -302,7 +311,7 @@ final class Predecessors {
                 .orElseThrow();
     }
 
-    private boolean hasState(Version version) {
+    boolean hasState(Version version) {
         return stored.asCurrent(version)
                 .hasResumableState(
                         version.pipeline(), version.script(), context.runtime().traits());
@@ -377,15 +386,19 @@ final class Predecessors {
                 .gapSince(version.script(), context.transitions().progress(version.pipeline(), stored.folder(version)));
     }
 
-    /** The removed pipeline that has computed the same table, and has come furthest. */
-    private Optional<Predecessor> underAnotherName(PlannedScript script, List<Version> versions) {
+    /** The removed pipeline that has computed the same table, includes the most events, and has come furthest. */
+    private Optional<Predecessor> underAnotherName(String pipeline, PlannedScript script, List<Version> versions) {
         Map<String, Version> last = new HashMap<>();
         versions.forEach(version -> last.putIfAbsent(version.pipeline(), version));
-        return last.values().stream()
+        List<Version> same = last.values().stream()
                 .filter(version -> isRemoved(version.pipeline()) && !isActive(version))
                 .filter(version -> hasSameShape(version.script(), script) && hasState(version))
-                .filter(version -> computesTheSame(version.script(), script) && canResume(version))
-                .max(Comparator.comparingLong((Version version) -> context.transitions()
+                .filter(version -> computesTheSame(version, pipeline, script) && canResume(version))
+                .toList();
+        return same.stream()
+                .max(Comparator.comparing((Version version) ->
+                                same.stream().allMatch(other -> historyOf(other).isIncludedIn(version)))
+                        .thenComparingLong(version -> context.transitions()
                                 .progress(version.pipeline(), stored.folder(version))
                                 .last()
                                 .epoch())
@@ -402,10 +415,11 @@ final class Predecessors {
                 && inputs(one).equals(inputs(other));
     }
 
+    /** A served table may have been renamed too. */
     private static Set<Object> inputs(PlannedScript script) {
         return script.sources().stream()
-                .<Object>map(source ->
-                        source.isServed() ? ProjectGraph.topic(source) : OptionMeaning.ofLog(source.options()))
+                .filter(source -> !source.isServed())
+                .<Object>map(source -> OptionMeaning.ofLog(source.options()))
                 .collect(Collectors.toSet());
     }
 
@@ -413,9 +427,25 @@ final class Predecessors {
         return table.columns().stream().map(PlannedTable.Column::type).toList();
     }
 
-    private boolean computesTheSame(PlannedScript old, PlannedScript script) {
-        StateMapping mapping = context.runtime().map(old, script);
-        return mapping != null && mapping.formerName(script.sinks().get(0).name()) != null;
+    /** Whether a script computes one of a version's tables under another name. */
+    boolean computesTheSame(Version old, String pipeline, PlannedScript script) {
+        StateMapping mapping = servedInputs(old.script()).equals(servedInputs(script))
+                ? context.runtime().map(old.script(), script)
+                : overRenamedSources(old, pipeline, script)
+                        .map(Renames.Match::mapping)
+                        .orElse(null);
+        return mapping != null && script.sinks().stream().anyMatch(sink -> mapping.formerName(sink.name()) != null);
+    }
+
+    private static Set<String> servedInputs(PlannedScript script) {
+        return Renames.topics(script.sources());
+    }
+
+    /** See {@link Renames#overRenamedSources}. */
+    Optional<Renames.Match> overRenamedSources(Version old, String pipeline, PlannedScript script) {
+        return servedInputs(old.script()).containsAll(servedInputs(script)) || !hasState(old)
+                ? Optional.empty()
+                : Optional.ofNullable(renames.overRenamedSources(pipeline, script, contextOf(old), old));
     }
 
     /** The stored version that was the last to write a served table; null if none has. */

@@ -51,6 +51,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final Inheritance inheritance;
     private final InputRestarts restarts;
     private final Renames renames;
+    private final DroppedState droppedState;
     private final HeldVersions held;
     private final OutdatedPlans outdated;
     private final ProjectTopics topics;
@@ -88,10 +89,11 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.context = VersionChange.Context.of(runtime, project, graph, plans);
         this.appendOnly = context.appendOnly();
         this.transitions = context.transitions();
-        this.predecessors = new Predecessors(context, plans, graph, stored);
+        this.renames = new Renames(context, plans, stored);
+        this.predecessors = new Predecessors(context, plans, graph, stored, renames);
         this.inheritance = new Inheritance(context, predecessors);
         this.restarts = new InputRestarts(context, graph);
-        this.renames = new Renames(context, plans, stored);
+        this.droppedState = new DroppedState(context, plans, stored, predecessors);
         this.changes = new VersionChanges(context, predecessors, renames);
         this.starts = new VersionStarts(context, restarts, notices);
         this.stateCheck = new StateCheck(runtime, project);
@@ -121,6 +123,10 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     VersionChanges changes() {
         return changes;
+    }
+
+    DroppedState droppedState() {
+        return droppedState;
     }
 
     InputRestarts restarts() {
@@ -298,10 +304,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         }
         List<Predecessor> found = startingEmpty.contains(name) ? List.of() : predecessors.of(name, wanted);
         if (now == null) {
-            if (found.isEmpty()) {
-                changes.requireNoCopy(name, wanted);
-            }
-            MillraceException obstacle = found.isEmpty() ? null : succeed(name, wanted, found);
+            MillraceException obstacle = found.isEmpty() ? obstacleOfNew(name, wanted) : succeed(name, wanted, found);
             return obstacle == null
                     ? new Versions(wanted, null, chosen.isUndone())
                     : withoutStart(name, wanted, obstacle);
@@ -313,6 +316,14 @@ final class ProjectPipelineFactory implements PipelineFactory {
         inheritance.begin(name, wanted, found, changes.restartedSinks(name, wanted, found));
         renames.awaitCopies(name, now, wanted, false);
         return afterEdit(name, now, wanted, chosen.isUndone());
+    }
+
+    /** Why a pipeline without a predecessor waits for a decision; null if it does not. */
+    private @Nullable MillraceException obstacleOfNew(String name, PlannedScript script) {
+        changes.requireNoCopy(name, script);
+        return startingEmpty.contains(name)
+                ? null
+                : droppedState.obstacle(name, script, changes.choiceFor(name, script));
     }
 
     private Versions afterEdit(String name, PlannedScript now, PlannedScript wanted, boolean isUndone) {
@@ -382,6 +393,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
             return null;
         }
         inheritance.requireReleased(name, found);
+        renames.awaitCopies(name, found.get(0).version().script(), script, false);
         VersionChanges.Verdict verdict = changes.decideStart(name, script, plans.maintainedBy(name), found);
         if (verdict instanceof VersionChanges.Wait wait) {
             return wait.reason();
@@ -577,6 +589,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     public void end(String name) {
         restarts.dropped(name);
         undecided.remove(name);
+        droppedState.record(name);
         try {
             inheritance.end(name);
         } catch (MillraceException e) {

@@ -5,6 +5,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.SourceMove;
 import io.millrace.engine.recovery.Transition;
+import io.millrace.planner.result.PlannedScript;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,8 +17,15 @@ final class ReaderMove implements SourceMove {
     private final String table;
     private final CopiedTopic copy;
 
-    /** Reads the copy. */
-    ReaderMove(String table, CopiedTopic copy, List<Transition.Skip> skips) {
+    /** Reads the copy, to find the positions in the state of a pipeline's version. */
+    static ReaderMove of(VersionChange.Context context, String pipeline, PlannedScript old, RenamedTable table) {
+        return new ReaderMove(
+                table.from().name(),
+                Renames.copyFor(context, pipeline, old, table),
+                context.project().states().skips(pipeline));
+    }
+
+    private ReaderMove(String table, CopiedTopic copy, List<Transition.Skip> skips) {
         this.table = table;
         this.copy = copy;
         // The verdict was given while the reader ran, and possibly before the copy was complete.

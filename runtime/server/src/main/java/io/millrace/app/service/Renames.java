@@ -13,10 +13,13 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +58,8 @@ final class Renames {
             return null;
         }
         try {
-            List<RenamedTable> sources = sources(pipeline, change, wasReplaced);
+            List<RenamedTable> sources = sources(
+                    context, pipeline, change.old(), candidates(pipeline, change.old(), change.wanted(), wasReplaced));
             StateMapping mapping = sources.isEmpty()
                     ? plain
                     : context.runtime()
@@ -83,11 +87,53 @@ final class Renames {
                     && !renamed.dropsState();
             return continues ? new VersionChanges.Continue(renamed, sources, rewritten) : null;
         } catch (BrokerException | KafkaException e) {
-            throw new MillraceException(
-                    ErrorCode.UNAVAILABLE,
-                    "the renamed tables of " + pipeline + " cannot be checked: " + e.getMessage(),
-                    null,
-                    e);
+            throw unchecked(pipeline, e);
+        }
+    }
+
+    private static MillraceException unchecked(String pipeline, RuntimeException cause) {
+        return new MillraceException(
+                ErrorCode.UNAVAILABLE,
+                "the renamed tables of " + pipeline + " cannot be checked: " + cause.getMessage(),
+                null,
+                cause);
+    }
+
+    /** Two versions that compute the same rows, once the old one reads these sources under their new names. */
+    record Match(StateMapping mapping, List<RenamedTable> sources) {}
+
+    /**
+     * Null unless some sources of a stored version have a new name, and a script computes the same rows from them, under whichever names.
+     *
+     * @param ofOld the context in which {@code old} is the current version of its pipeline
+     */
+    @Nullable
+    Match overRenamedSources(String pipeline, PlannedScript wanted, VersionChange.Context ofOld, Version old) {
+        try {
+            List<RenamedTable> sources = sources(
+                    ofOld,
+                    old.pipeline(),
+                    old.script(),
+                    candidates(pipeline, old.script(), wanted, false).stream()
+                            .filter(table -> !table.keepsTopic())
+                            .toList());
+            StateMapping mapping = sources.isEmpty()
+                    ? null
+                    : context.runtime()
+                            .map(
+                                    old.script(),
+                                    wanted,
+                                    sources.stream().map(RenamedTable::asSource).toList());
+            return mapping != null
+                            && wanted.sinks().stream()
+                                    .map(PlannedTable::name)
+                                    .allMatch(table -> mapping.isUnchanged(table)
+                                            || mapping.hasSameRows(table)
+                                            || mapping.formerName(table) != null)
+                    ? new Match(mapping, sources)
+                    : null;
+        } catch (BrokerException | KafkaException e) {
+            throw unchecked(pipeline, e);
         }
     }
 
@@ -115,7 +161,8 @@ final class Renames {
         return pairs;
     }
 
-    private static Set<String> topics(List<PlannedTable> tables) {
+    /** Those of the served ones. */
+    static Set<String> topics(List<PlannedTable> tables) {
         return tables.stream()
                 .filter(PlannedTable::isServed)
                 .map(ProjectGraph::topic)
@@ -133,27 +180,36 @@ final class Renames {
     }
 
     /** The tables that the new version reads in a copy, or will once their writers have started. */
-    private List<RenamedTable> sources(String pipeline, VersionChange change, boolean wasReplaced) {
+    private List<RenamedTable> sources(
+            VersionChange.Context ofOld, String pipeline, PlannedScript old, List<RenamedTable> candidates) {
+        List<RenamedTable> found =
+                oneToOne(candidates, table -> isAboutToBeCopied(table) || isCopied(ofOld, pipeline, old, table));
+        // What its logs have received would be recorded as positions in the old topics.
+        return found.isEmpty() || ofOld.transitions().isCatchingUp(pipeline, old) ? List.of() : found;
+    }
+
+    /** The pairs that pass a test, with each table in at most one. */
+    private static List<RenamedTable> oneToOne(List<RenamedTable> pairs, Predicate<RenamedTable> test) {
         List<RenamedTable> found = new ArrayList<>();
-        for (RenamedTable table : candidates(pipeline, change.old(), change.wanted(), wasReplaced)) {
+        for (RenamedTable table : pairs) {
             boolean isFree = found.stream()
                     .noneMatch(other ->
                             other.from().equals(table.from()) || other.to().equals(table.to()));
-            if (isFree && (isAboutToBeCopied(table) || isCopied(pipeline, change.old(), table))) {
+            if (isFree && test.test(table)) {
                 found.add(table);
             }
         }
-        // What its logs have received would be recorded as positions in the old topics.
-        return found.isEmpty() || context.transitions().isCatchingUp(pipeline, change.old()) ? List.of() : found;
+        return found;
     }
 
-    private boolean isCopied(String pipeline, PlannedScript old, RenamedTable table) {
+    private boolean isCopied(VersionChange.Context ofOld, String pipeline, PlannedScript old, RenamedTable table) {
         if (context.history().describe(table.to(), table.toTopic()) == null) {
             return false;
         }
-        CopiedTopic copy = copyFor(context, pipeline, old, table);
+        CopiedTopic copy = copyFor(ofOld, pipeline, old, table);
         Version writer = currentWriter(table.to());
-        return copy.canContinue() || (copy.isUnread() && writer != null && computesTheSame(table, writer.script()));
+        return copy.canContinue()
+                || (copy.isUnread() && writer != null && computesTheSame(table, writer.script(), new HashMap<>()));
     }
 
     /** The copy of a table, as the state of one of its readers sees it. */
@@ -172,18 +228,38 @@ final class Renames {
                         : context.isWritten().test(table.from().name()))) {
             return false;
         }
+        return isRenamed(table, new HashMap<>()) && table.canBeCopied(context.history());
+    }
+
+    /**
+     * Whether the files compute under the new name what a stored version has computed under the old one. This compares the two graphs of
+     * tables down to their common inputs, since any of the tables in between may have been renamed too.
+     *
+     * @param known the answers so far, by the two topics
+     */
+    private boolean isRenamed(RenamedTable table, Map<List<String>, Boolean> known) {
+        List<String> key = List.of(table.fromTopic(), table.toTopic());
+        Boolean answer = known.putIfAbsent(key, false); // INSERT statements can form a cycle
+        if (answer == null) {
+            PlannedScript writer = plannedWriter(table.to());
+            answer = writer != null && computesTheSame(table, writer, known);
+            known.put(key, answer);
+        }
+        return answer;
+    }
+
+    private @Nullable PlannedScript plannedWriter(PlannedTable table) {
         Pipeline writer = plans.catalog().pipelines().stream()
-                .filter(pipeline -> pipeline.writes().contains(table.to().name()) && !plans.isRemote(pipeline))
+                .filter(pipeline -> pipeline.writes().contains(table.name()) && !plans.isRemote(pipeline))
                 .findFirst()
                 .orElse(null);
         try {
             PlannedScript script = writer == null ? null : plans.plan(writer.name());
-            return writer != null
-                    && script != null
-                    && computesTheSame(table, context.project().states().withStoredPlan(writer.name(), script))
-                    && table.canBeCopied(context.history());
+            return writer == null || script == null
+                    ? null
+                    : context.project().states().withStoredPlan(writer.name(), script);
         } catch (MillraceException e) {
-            return false; // its own supervisor reports it
+            return null; // its own supervisor reports it
         }
     }
 
@@ -205,13 +281,13 @@ final class Renames {
     }
 
     /** Whether a script gives the new table the rows that a stored version has given the old one. */
-    private boolean computesTheSame(RenamedTable table, PlannedScript writer) {
+    private boolean computesTheSame(RenamedTable table, PlannedScript writer, Map<List<String>, Boolean> known) {
         PlannedTable sink = sinkFor(writer, table.to());
         return sink != null
                 && stored.all().stream()
                         .map(Version::script)
                         .filter(old -> sinkFor(old, table.from()) != null)
-                        .map(old -> context.runtime().map(old, writer, renamedInputs(old, writer)))
+                        .map(old -> context.runtime().map(old, writer, renamedInputs(old, writer, known)))
                         .filter(Objects::nonNull)
                         .anyMatch(mapping -> table.keepsTopic()
                                 ? mapping.hasSameRows(sink.name())
@@ -219,9 +295,14 @@ final class Renames {
     }
 
     /** A column that is renamed in one table is renamed in those that select it. */
-    private static List<SourceRenaming> renamedInputs(PlannedScript old, PlannedScript writer) {
-        return pairs(old.sources(), writer.sources()).stream()
-                .filter(table -> table.keepsTopic() && !table.columns().isEmpty())
+    private List<SourceRenaming> renamedInputs(
+            PlannedScript old, PlannedScript writer, Map<List<String>, Boolean> known) {
+        return oneToOne(
+                        pairs(old.sources(), writer.sources()),
+                        table -> table.keepsTopic()
+                                ? !table.columns().isEmpty()
+                                : !context.isWritten().test(table.from().name()) && isRenamed(table, known))
+                .stream()
                 .map(RenamedTable::asSource)
                 .toList();
     }

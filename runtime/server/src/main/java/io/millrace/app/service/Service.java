@@ -248,6 +248,9 @@ public final class Service implements PipelineControl, AutoCloseable {
                 factory.plans(),
                 change -> Audit.record(AuditEntry.ofFile(change.file(), change.content())));
         List<ProjectWatcher.Change> all = files.first();
+        factory.project().states().pipelines().stream()
+                .filter(name -> !elsewhere.has(name))
+                .forEach(factory.droppedState()::record);
         factory.alertWith(alerts, elsewhere::has);
         factory.alignReads(supervisors::get, elsewhere);
         elsewhere.announce(factory.project().states().root());

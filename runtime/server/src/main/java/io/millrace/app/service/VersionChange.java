@@ -13,6 +13,7 @@ import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.delivery.Destination;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.recovery.InputProgress;
+import io.millrace.engine.recovery.SourceMove;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import java.nio.file.Path;
@@ -54,6 +55,9 @@ final class VersionChange implements RefillPlan.Tables {
     /** The served tables with a new name, which start with a copy of their rows. */
     private final List<RenamedTable> copied = new ArrayList<>();
 
+    /** The sources with a new name, in whose copies it continues. */
+    private final List<RenamedTable> renamedSources;
+
     /**
      * What changes are judged by.
      *
@@ -93,6 +97,18 @@ final class VersionChange implements RefillPlan.Tables {
             PlannedScript wanted,
             Set<String> maintained,
             Supplier<@Nullable StateMapping> mappings) {
+        this(context, pipeline, old, wanted, maintained, mappings, List.of());
+    }
+
+    private VersionChange(
+            Context context,
+            String pipeline,
+            PlannedScript old,
+            PlannedScript wanted,
+            Set<String> maintained,
+            Supplier<@Nullable StateMapping> mappings,
+            List<RenamedTable> renamedSources) {
+        this.renamedSources = renamedSources;
         this.context = context;
         this.pipeline = pipeline;
         this.old = old;
@@ -125,6 +141,22 @@ final class VersionChange implements RefillPlan.Tables {
         this.refill = mapping == null || broken.isEmpty() ? hoped : RefillPlan.exact(mapping, this);
     }
 
+    /** The same change for a version that reads some tables of the old one under new names. */
+    VersionChange with(Renames.Match match) {
+        return new VersionChange(context, pipeline, old, wanted, maintained, match::mapping, match.sources());
+    }
+
+    boolean hasRenamedSources() {
+        return !renamedSources.isEmpty();
+    }
+
+    /** The old version must not run, and the copies must be complete. */
+    List<SourceMove> locateRenamedSources() {
+        return renamedSources.stream()
+                .<SourceMove>map(table -> ReaderMove.of(context, pipeline, old, table))
+                .toList();
+    }
+
     private TableTraits traits() {
         return context.runtime().traits();
     }
@@ -148,8 +180,11 @@ final class VersionChange implements RefillPlan.Tables {
         List<PlannedTable> sources = wanted.sources().stream()
                 .filter(source -> read.contains(source.name()))
                 .toList();
-        List<PlannedTable> added =
-                sources.stream().filter(source -> !isShared(source)).toList();
+        List<PlannedTable> added = sources.stream()
+                .filter(source -> !isShared(source))
+                .filter(source -> renamedSources.stream()
+                        .noneMatch(renamed -> renamed.to().equals(source)))
+                .toList();
         Map<String, Long> pathsBefore = hoped.mapping().from().pathsTo(table);
         Map<String, Long> paths = hoped.mapping().to().pathsTo(table);
         List<PlannedTable> replaced = old.sources().stream()
@@ -244,7 +279,10 @@ final class VersionChange implements RefillPlan.Tables {
     /** Whether a rebuild can run while the old version still does. */
     boolean canRunBeside() {
         RestartPolicy policy = RestartPolicy.of(wanted, traits());
-        if (!isNative || !copied.isEmpty() || wanted.sinks().stream().anyMatch(this::changesKey)) {
+        if (!isNative
+                || !copied.isEmpty()
+                || hasRenamedSources()
+                || wanted.sinks().stream().anyMatch(this::changesKey)) {
             return false;
         } else if (policy.allowsShadow()) {
             return true;

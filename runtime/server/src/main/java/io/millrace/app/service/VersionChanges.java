@@ -163,10 +163,31 @@ final class VersionChanges {
     /** What happens when the edit is let through. */
     Verdict decideOnceApplied(String pipeline, VersionChange change) {
         Verdict verdict = renames.continuation(pipeline, change, false, false);
+        verdict = verdict != null ? verdict : decideForRenamedLayers(pipeline, change);
         verdict = verdict != null ? verdict : decideByState(pipeline, change);
         return verdict instanceof Wait
                 ? Objects.requireNonNullElse(renames.continuation(pipeline, change, true, false), verdict)
                 : verdict;
+    }
+
+    /** Null unless tables that it reads and tables that it writes have been renamed together, without harm. */
+    private @Nullable Verdict decideForRenamedLayers(String pipeline, VersionChange change) {
+        VersionChange renamed = withRenamedSources(
+                pipeline, change, predecessors.current(pipeline).orElse(null));
+        return renamed.hasRenamedSources()
+                        && context.rule().ofEdit(renamed, predecessors).harms().isEmpty()
+                ? new Rebuild(renamed)
+                : null;
+    }
+
+    /** @param old the stored version that the change starts from */
+    private VersionChange withRenamedSources(String pipeline, VersionChange change, @Nullable Version old) {
+        return old == null
+                ? change
+                : predecessors
+                        .overRenamedSources(old, pipeline, change.wanted())
+                        .map(change::with)
+                        .orElse(change);
     }
 
     private Verdict decideByState(String pipeline, VersionChange change) {
@@ -338,13 +359,16 @@ final class VersionChanges {
                 : null;
         VersionChange change = first == null
                 ? null
-                : new VersionChange(
-                        predecessors.contextOf(first),
-                        first.pipeline(),
-                        first.script(),
-                        script,
-                        maintained,
-                        () -> context.runtime().map(first.script(), script));
+                : withRenamedSources(
+                        pipeline,
+                        new VersionChange(
+                                predecessors.contextOf(first),
+                                first.pipeline(),
+                                first.script(),
+                                script,
+                                maintained,
+                                () -> context.runtime().map(first.script(), script)),
+                        first);
         List<Predecessor> others = found.subList(first == null ? 0 : 1, found.size());
         OnChange choice = choiceFor(pipeline, script);
         Harms harms = choice == OnChange.REBUILD

@@ -12,7 +12,6 @@ import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -103,11 +102,12 @@ final class VersionStarts {
             notices.say(pipeline, "The table " + table.name() + " is rebuilt, and so are the tables that read it.");
         }
         appendOnly.create(script, maintained);
+        List<SourceMove> moves = change == null ? List.of() : change.locateRenamedSources();
         if (verdict instanceof VersionChanges.Rebuild rebuild) {
-            rebuild(pipeline, script, rebuild.change().refill());
+            rebuild(pipeline, script, rebuild.change().refill(), moves);
             decided.put(pipeline, new Decided(script, new VersionChanges.Resume(rebuild.change())));
         } else if (verdict instanceof VersionChanges.Inherit inherit) {
-            inherit(pipeline, script, inherit);
+            inherit(pipeline, script, inherit, moves);
         } else if (verdict == null && !appendOnly.of(script, maintained).isEmpty()) {
             transitions.discard(pipeline, script); // the tables are empty now
         }
@@ -116,6 +116,7 @@ final class VersionStarts {
             return;
         }
         transitions.prepareAlone(pipeline, script);
+        transitions.moveDeliveries(pipeline, script, moves);
         if (!resumes) {
             Set<String> continued = change == null ? null : change.continued();
             Set<String> moved = verdict instanceof VersionChanges.Inherit inherit ? inherit.movedSinks() : Set.of();
@@ -142,13 +143,10 @@ final class VersionStarts {
 
     private void carry(String pipeline, PlannedScript script, VersionChanges.Continue verdict) {
         PipelineStates states = context.project().states();
-        List<SourceMove> moves = new ArrayList<>();
-        for (RenamedTable table : verdict.sources()) {
-            moves.add(new ReaderMove(
-                    table.from().name(),
-                    Renames.copyFor(context, pipeline, Objects.requireNonNull(currentScript(pipeline)), table),
-                    states.skips(pipeline)));
-        }
+        List<SourceMove> moves = verdict.sources().stream()
+                .<SourceMove>map(table ->
+                        ReaderMove.of(context, pipeline, Objects.requireNonNull(currentScript(pipeline)), table))
+                .toList();
         verdict.rewritten().forEach(table -> awaitSnapshotsOfReaders(table.fromTopic()));
         verdict.rewritten().forEach(table -> copies.stage(table, states.id(script)));
         transitions.carry(pipeline, script, verdict.mapping(), moves);
@@ -212,13 +210,13 @@ final class VersionStarts {
         }
     }
 
-    private void rebuild(String pipeline, PlannedScript script, @Nullable RefillPlan refill) {
+    private void rebuild(String pipeline, PlannedScript script, @Nullable RefillPlan refill, List<SourceMove> moves) {
         if (refill == null || !refill.keepsAnything()) {
             transitions.discard(pipeline, script);
             return;
         }
         awaitSnapshot(pipeline);
-        transitions.fork(pipeline, script, refill);
+        transitions.fork(pipeline, script, refill, moves);
         Set<String> reread = refill.rereadSources();
         notices.say(
                 pipeline,
@@ -228,16 +226,17 @@ final class VersionStarts {
                                 : ", and reads " + String.join(", ", reread) + " from the beginning."));
     }
 
-    private void inherit(String pipeline, PlannedScript script, VersionChanges.Inherit verdict) {
+    private void inherit(
+            String pipeline, PlannedScript script, VersionChanges.Inherit verdict, List<SourceMove> moves) {
         VersionChange change = verdict.change();
         if (change == null) {
-            transitions.inherit(pipeline, script, null, null);
+            transitions.inherit(pipeline, script, null, null, moves);
             return;
         }
         Predecessors.Predecessor from = verdict.predecessors().get(0);
         RefillPlan refill = change.refill();
         boolean keepsState = refill != null && refill.keepsAnything();
-        transitions.inherit(pipeline, script, from.folder(), keepsState ? refill : null);
+        transitions.inherit(pipeline, script, from.folder(), keepsState ? refill : null, moves);
         if (keepsState) {
             notices.say(pipeline, pipeline + " starts from the state of " + from.describe(pipeline) + ".");
         }
