@@ -31,10 +31,15 @@ import org.junit.jupiter.api.Test;
 class RandomPoliciesTest {
     private static final TableDescriptor TABLE = TableDescriptor.appendOnly(
             "t",
-            List.of(new TableColumn("n", "INT"), new TableColumn("s", "STRING"), new TableColumn("b", "BOOLEAN")),
+            List.of(
+                    new TableColumn("n", "INT"),
+                    new TableColumn("s", "STRING"),
+                    new TableColumn("b", "BOOLEAN"),
+                    new TableColumn("at", "TIMESTAMP(6)")),
             "t");
     private static final String SCHEMA = """
-            CREATE TABLE t AS SELECT * FROM unnest('{1,2,10,NULL}'::int[]) n, unnest('{a,b,"a,b",NULL}'::text[]) s, unnest('{t,f,NULL}'::bool[]) b;
+            CREATE TABLE t AS SELECT * FROM unnest('{1,2,10,NULL}'::int[]) n, unnest('{a,b,"a,b",NULL}'::text[]) s, unnest('{t,f,NULL}'::bool[]) b,
+              unnest('{2026-05-01 00:00,2026-05-01 09:00,2026-05-01 18:00}'::timestamp[]) at; SET timezone = 'UTC';
             CREATE ROLE authenticated; CREATE ROLE ann; GRANT SELECT ON t TO PUBLIC; ALTER TABLE t ENABLE ROW LEVEL SECURITY;
             CREATE SCHEMA auth; GRANT USAGE ON SCHEMA auth TO PUBLIC;
             CREATE FUNCTION auth.jwt() RETURNS jsonb RETURN current_setting('request.jwt.claims')::jsonb;
@@ -52,6 +57,7 @@ class RandomPoliciesTest {
         return any(
                 "'a'",
                 "'b'::text",
+                "auth.uid()::varchar(1)",
                 "auth.uid()",
                 "(SELECT auth.uid())",
                 "(auth.jwt() -> 'app' ->> 'role')",
@@ -59,7 +65,14 @@ class RandomPoliciesTest {
     }
 
     private String number() {
-        return any("2", "-1", "1.5", "(auth.jwt() ->> 'level')::int");
+        return any(
+                "2",
+                "-1",
+                "1.5",
+                "1.5::int",
+                "1.96::numeric(3, 1)",
+                "'9.5'::numeric::bigint",
+                "(auth.jwt() ->> 'level')::int");
     }
 
     private String condition(int depth, boolean isNegated) {
@@ -69,6 +82,8 @@ class RandomPoliciesTest {
             case 0 ->
                 any(
                         "n" + comparison + number(),
+                        "at" + comparison + "(auth.jwt() ->> 'until')::"
+                                + any("date", "timestamp", "timestamp(0)", "timestamptz", "timestamptz::date"),
                         number() + comparison + "n",
                         "n" + not + "BETWEEN " + number() + " AND " + number());
             case 1 -> any("s", text()) + any(" = ", " != ") + text();
@@ -82,8 +97,9 @@ class RandomPoliciesTest {
     }
 
     private String claims() {
-        return "{'sub':%s,'level':%s,'app':%s,'teams':%s}"
+        return "{'until':%s,'sub':%s,'level':%s,'app':%s,'teams':%s}"
                 .formatted(
+                        any("'2026-05-01 18:00'", "'2026-05-01T08:59:59.6'", "'2026-05-02T01:00:00+07:00'", "null"),
                         any("'a'", "'a,b'", "''", "null"),
                         any("2", "'10'", "null"),
                         any("{'role':'b'}", "{'role':['a']}", "{}", "7"),

@@ -83,11 +83,18 @@ class RowPoliciesTest {
 
     @Test
     void checkFindsAWrongTableOrColumn() throws IOException {
-        var unused = read(POLICY.replace("customer", "client") + "\nCREATE POLICY p ON ordrs USING (true);", null);
+        var unused = read(
+                POLICY.replace("customer", "client") + "\nCREATE POLICY p ON ordrs TO authenticted USING (true);",
+                null);
         CommandRun run = CommandRun.of("check", folder.toString());
         assertThat(run.exitCode()).isNotZero();
         assertThat(run.out() + run.err())
-                .contains("rights.sql:1:", "column 'client'", "rights.sql:2:", "none named 'shop.ordrs'");
+                .contains(
+                        "rights.sql:1:",
+                        "column 'client'",
+                        "rights.sql:2:",
+                        "none named 'shop.ordrs'",
+                        "Role 'authenticted' does not exist");
     }
 
     @Test

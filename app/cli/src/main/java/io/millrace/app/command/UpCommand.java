@@ -16,6 +16,8 @@ import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.SqlService;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.rules.ProjectPolicies;
+import io.millrace.app.rules.Protection;
+import io.millrace.app.service.AccessControl;
 import io.millrace.app.service.FolderClaim;
 import io.millrace.app.service.Journal;
 import io.millrace.app.service.Project;
@@ -307,6 +309,7 @@ final class UpCommand implements Callable<Integer> {
                     service.waitForApply();
                 }
                 service.allowDdlServers(ddlServers);
+                service.protectWith(AccessControl.of(address, serving.acls()));
                 stage.start(START_LIMIT);
                 backups.start();
                 verifications.startSchedule();
@@ -348,7 +351,10 @@ final class UpCommand implements Callable<Integer> {
                 folder,
                 variables(new Addresses("localhost:9092", SchemaRegistry.STANDARD_URL)),
                 new ProjectCatalog.Options(runFolders, file -> false));
-        RowPolicies written = new ProjectPolicies(folder, catalog, null).inForce();
+        ProjectPolicies declared = new ProjectPolicies(folder, catalog, null);
+        RowPolicies written = Protection.read(layout(log.existingData(folder)).protection())
+                .map(stored -> stored.inForce(declared, role -> true))
+                .orElseGet(declared::inForce);
         return () -> written;
     }
 

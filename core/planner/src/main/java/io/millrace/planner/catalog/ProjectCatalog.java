@@ -386,6 +386,38 @@ public final class ProjectCatalog {
         return parts;
     }
 
+    /**
+     * What the rows of a table are computed by, through all layers.
+     *
+     * @param statements their texts, without the other statements of their files
+     */
+    public record Derivation(Set<String> pipelines, List<String> statements) {}
+
+    public Derivation derivationOf(String table) {
+        Derivation found = new Derivation(new LinkedHashSet<>(), new ArrayList<>());
+        addDerivation(table, found);
+        return found;
+    }
+
+    private void addDerivation(String table, Derivation found) {
+        for (String name : new TreeSet<>(writersOf(table))) {
+            Pipeline writer = pipeline(name).orElse(null);
+            if (writer == null || !found.pipelines().add(name)) {
+                continue;
+            }
+            try {
+                outline(writer).statements().forEach(statement -> found.statements()
+                        .add(statement.fingerprint()));
+                Inputs inputs = inputsOf(writer, Set.of());
+                Stream.concat(inputs.maintained().stream(), inputs.tables().stream())
+                        .sorted()
+                        .forEach(input -> addDerivation(input, found));
+            } catch (MillraceException e) {
+                found.statements().add(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
     private void addFingerprint(Pipeline pipeline, Set<Object> parts) {
         if (!parts.add(List.of(
                 pipeline.name(),

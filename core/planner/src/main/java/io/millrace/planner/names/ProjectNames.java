@@ -2,7 +2,6 @@ package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
-import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
@@ -156,9 +155,7 @@ public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>>
         SqlToken first = statement.tokens().get(0);
         if (directive instanceof Directive.DropSchema) {
             throw SqlError.in(statement, first, "A schema cannot be dropped here", "Remove its CREATE SCHEMA.");
-        } else if (directive instanceof Directive.Policy policy
-                && policy.statement().action() == PolicyStatement.Action.DROP) {
-            throw SqlError.in(statement, first, "A policy cannot be dropped here", "Remove its CREATE POLICY.");
+
         } else if (directive instanceof Directive.SetPath set
                 && set.path().existing(schemas).isEmpty()) {
             throw noSchema(statement, first, set.path().schemas().get(0));

@@ -7,8 +7,10 @@ import io.millrace.app.pipeline.Serving;
 import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.app.rules.TableCompiler;
+import io.millrace.base.RowPolicy;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.data.NearestName;
 import io.millrace.data.Secrets;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.planner.Planner;
@@ -254,7 +256,14 @@ public final class OfflineProject {
         if (isThorough) {
             catalog.notRun().forEach(this::warnNotRun);
             policies = new ProjectPolicies(workspace.resolve(folder), catalog, null);
-            policies.errors().forEach(error -> diagnostics.add(Diagnostic.error(error)));
+            // The users are the server's, so only a misspelling of the role of tokens is certain here.
+            Stream.concat(
+                            policies.errors().stream(),
+                            policies
+                                    .checkRoles(role -> NearestName.of(role, List.of(RowPolicy.TOKENS))
+                                            .isEmpty())
+                                    .stream())
+                    .forEach(error -> diagnostics.add(Diagnostic.error(error)));
             policies.warnings().stream()
                     .map(Diagnostic::error)
                     .forEach(each ->

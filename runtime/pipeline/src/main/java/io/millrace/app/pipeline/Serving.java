@@ -135,7 +135,7 @@ public final class Serving implements AutoCloseable {
                 .flatMap(known -> known.forReads().types().labels(type))));
     }
 
-    BrokerAcls acls() {
+    public BrokerAcls acls() {
         return server.acls();
     }
 

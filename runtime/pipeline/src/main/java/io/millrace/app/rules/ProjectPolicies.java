@@ -29,6 +29,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,11 +53,13 @@ public final class ProjectPolicies {
     private final ProjectCatalog catalog;
     private final Map<String, String> topicsByTable = new HashMap<>();
     private final List<Declared> declared = new ArrayList<>();
+    private final List<Declared> removals = new ArrayList<>();
+    private final Map<String, String> definitions = new ConcurrentHashMap<>();
     private final Set<String> closed = new TreeSet<>();
     private final List<SqlError> errors = new ArrayList<>();
     private final List<SqlError> warnings = new ArrayList<>();
 
-    /** A {@code CREATE POLICY} or {@code ENABLE ROW LEVEL SECURITY}, with the project's name for its table. */
+    /** A statement about row-level security, with the project's name for its table. */
     public record Declared(ProjectFile file, SqlStatement statement, PolicyStatement parsed, String table) {
         public SqlError error(String reason, String hint) {
             return SqlError.in(statement, statement.tokens().get(0), reason, hint);
@@ -75,12 +80,6 @@ public final class ProjectPolicies {
         for (ProjectFile file : catalog.files()) {
             read(file, textOf(folder, file), before);
         }
-        // A table that was removed or renamed is served for a moment longer.
-        for (String table : previous == null ? Set.<String>of() : previous.secured()) {
-            if (!isServed(table) && of(table).isEmpty()) {
-                closed.add(table);
-            }
-        }
     }
 
     /** A file that is not UTF-8 has no text, but may have a policy. */
@@ -99,7 +98,7 @@ public final class ProjectPolicies {
         // Other files of subfolders may be the migrations of a database.
         if (!catalog.runs(file) && !text.toUpperCase(Locale.ROOT).contains("MATERIALIZED")) {
             declarations(file).stream()
-                    .filter(each -> isServed(each.table()))
+                    .filter(each -> isServed(each.table()) && !each.parsed().removes())
                     .forEach(
                             each -> warnings.add(
                                     each.error(
@@ -121,7 +120,7 @@ public final class ProjectPolicies {
             declarations(file).forEach(this::add);
             return;
         }
-        declarations(file).forEach(each -> traced.add(each.table()));
+        declarations(file).stream().filter(each -> !each.parsed().removes()).forEach(each -> traced.add(each.table()));
         for (Declared kept : before) {
             if (kept.file().path().equals(file.path())) {
                 declared.add(kept);
@@ -149,8 +148,7 @@ public final class ProjectPolicies {
             Directive directive = Directive.of(statement).orElseThrow();
             if (directive instanceof Directive.SetPath set) {
                 path = set.path();
-            } else if (directive instanceof Directive.Policy policy
-                    && !policy.statement().removes()) {
+            } else if (directive instanceof Directive.Policy policy) {
                 found.add(new Declared(file, statement, policy.statement(), tableOf(policy.statement(), path)));
             }
         }
@@ -158,7 +156,10 @@ public final class ProjectPolicies {
     }
 
     private void add(Declared added) {
-        if (!isServed(added.table())) {
+        if (added.parsed().removes()) {
+            removals.add(added);
+            return;
+        } else if (!isServed(added.table())) {
             errors.add(added.error(
                     "Row-level security needs a served table, and there is none named '" + added.table() + "'",
                     NearestName.hint(
@@ -191,7 +192,64 @@ public final class ProjectPolicies {
         return declared.stream().filter(each -> each.table().equals(table)).toList();
     }
 
-    private Set<String> secured() {
+    /** Whether a file drops a policy, or disables row-level security if the name is empty. */
+    boolean removes(String table, String policy) {
+        return removals.stream()
+                .anyMatch(each -> each.table().equalsIgnoreCase(table)
+                        && each.parsed().name().equals(policy));
+    }
+
+    /** Whether a file that cannot be understood seems to have a policy for a table. */
+    public boolean isUnclear(String table) {
+        return closed.contains(table);
+    }
+
+    Set<String> servedTables() {
+        return topicsByTable.keySet();
+    }
+
+    String topicOf(String table) {
+        return topicsByTable.getOrDefault(table, ServedFormat.topic(table));
+    }
+
+    List<RowPolicy> policiesOf(String table) {
+        return isUnclear(table)
+                ? List.of()
+                : of(table).stream()
+                        .flatMap(each -> Stream.ofNullable(each.parsed().policy()))
+                        .toList();
+    }
+
+    /** A digest of the SQL that computes a table, through all layers. */
+    public String definitionOf(String table) {
+        return definitions.computeIfAbsent(table, name -> UUID.nameUUIDFromBytes(
+                        String.join(";", catalog.derivationOf(name).statements())
+                                .getBytes(StandardCharsets.UTF_8))
+                .toString());
+    }
+
+    /** The pipelines that run that SQL. */
+    public Set<String> pipelinesBehind(String table) {
+        return catalog.derivationOf(table).pipelines();
+    }
+
+    /** An error for each role of a policy that does not exist. */
+    public List<SqlError> checkRoles(Predicate<String> isUser) {
+        return declared.stream()
+                .flatMap(
+                        each -> Stream.ofNullable(each.parsed().policy())
+                                .flatMap(policy -> policy.unknownRoles(isUser).stream())
+                                .map(
+                                        role -> each.error(
+                                                "Role '" + role + "' does not exist",
+                                                NearestName.hint(
+                                                        role,
+                                                        List.of(RowPolicy.TOKENS, RowPolicy.PUBLIC),
+                                                        "Add the user with 'millrace secure --add', or write 'authenticated' for all tokens."))))
+                .toList();
+    }
+
+    Set<String> secured() {
         return Stream.concat(closed.stream(), declared.stream().map(Declared::table))
                 .collect(Collectors.toSet());
     }
@@ -213,23 +271,8 @@ public final class ProjectPolicies {
                 .toList();
     }
 
+    /** As the files alone have them; {@link Protection} adds what earlier files have declared. */
     public RowPolicies inForce() {
-        Map<String, List<RowPolicy>> byTable = new HashMap<>();
-        Set<String> topics = new HashSet<>();
-        for (String table : secured()) {
-            byTable.put(
-                    table,
-                    closed.contains(table)
-                            ? List.of()
-                            : of(table).stream()
-                                    .flatMap(each ->
-                                            Stream.ofNullable(each.parsed().policy()))
-                                    .toList());
-            topics.add(topicsByTable.getOrDefault(table, ServedFormat.topic(table)));
-        }
-        return new RowPolicies(
-                byTable,
-                topics,
-                errors.stream().map(error -> String.valueOf(error.getMessage())).toList());
+        return Protection.accepting(this).inForce(this, role -> true);
     }
 }

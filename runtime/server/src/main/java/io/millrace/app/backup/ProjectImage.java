@@ -44,6 +44,12 @@ record ProjectImage(List<PinnedFiles.Entry> files, long pauseMillis) {
                     ProjectImage::isFinished));
         }
         files.addAll(PinnedFiles.scan(project.secure(), ProjectLayout.SECURE, ProjectImage::isFinished));
+        files.addAll(pins.pinFolder(
+                project.home(),
+                data == null ? ProjectLayout.FILES + ".millrace/" : ProjectLayout.LOG,
+                (path, name, isFolder) -> path.equals(project.protection()),
+                name -> true,
+                name -> false));
         files.addAll(core.files());
         return new ProjectImage(files, core.pauseMillis());
     }

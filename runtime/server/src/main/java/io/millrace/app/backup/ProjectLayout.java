@@ -1,5 +1,6 @@
 package io.millrace.app.backup;
 
+import io.millrace.app.rules.Protection;
 import io.millrace.app.service.FolderClaim;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +34,10 @@ public record ProjectLayout(Path folder, @Nullable Path data, Path secure) {
     /** The folder that has the state, and so has to be writable. */
     Path home() {
         return data == null ? marks() : data;
+    }
+
+    public Path protection() {
+        return home().resolve(Protection.FILE);
     }
 
     Path states() {

@@ -3,7 +3,6 @@ package io.millrace.app.service;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.catalog.Pipeline;
-import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.pipeline.PipelineStatus.State;
@@ -74,12 +73,7 @@ final class DdlPipelines {
                 }
                 requireNewest(state, isOverdue);
                 requireActive(state, isOverdue);
-                PlannedScript main = state.main();
-                if ((state.phase() == State.RUNNING || state.phase() == State.FINISHED)
-                        && state.next() == null
-                        && !supervisor.isChanging()
-                        && main != null
-                        && factory.shows(name, main)) {
+                if (RunningSql.isShown(factory, supervisor, state)) {
                     return null;
                 }
             }

@@ -429,6 +429,9 @@ final class DefinitionFiles {
         } else if (dropped.isEditable()) {
             deleteRows(name);
         }
+        if (dropped.isMaintained() || dropped.isEditable()) {
+            factory.policies().change(now -> now.with(name, null));
+        }
         return List.of();
     }
 
@@ -526,6 +529,8 @@ final class DefinitionFiles {
         requireNoForeignRows(next, renamed);
         client.checkCanceled();
         if (old.isMaintained() || old.isEditable()) {
+            factory.policies()
+                    .change(now -> now.renamed(nameOf(old), nameOf(renamed), ServedFormat.topic(nameOf(renamed))));
             client.copyRights(ServedFormat.topic(nameOf(old)), ServedFormat.topic(ddl.newName()));
         }
 

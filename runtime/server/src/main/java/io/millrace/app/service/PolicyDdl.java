@@ -1,6 +1,7 @@
 package io.millrace.app.service;
 
 import io.millrace.app.rules.ProjectPolicies;
+import io.millrace.app.rules.Protection;
 import io.millrace.base.SearchPath;
 import io.millrace.planner.ClientText;
 import io.millrace.planner.catalog.ProjectCatalog;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 final class PolicyDdl {
     private final ProjectCatalog catalog;
     private final ProjectPolicies policies;
+    private final PolicyEnforcer enforcer;
     private final ServedTables served;
     private final FileChanges files;
     private final ProjectEdits.DdlClient client;
@@ -35,13 +37,14 @@ final class PolicyDdl {
         this.catalog = factory.plans().catalog();
         this.policies = new ProjectPolicies(factory.project().folder(), catalog, null);
         this.served = factory.servedTables();
+        this.enforcer = factory.policies();
         this.files = files;
         this.client = client;
     }
 
     /** A policy would not follow its table. */
     static void requireNone(ProjectPipelineFactory factory, String table, String verb) {
-        if (factory.servedTables().policies().byTable().containsKey(table)) {
+        if (factory.policies().isDeclared(table)) {
             throw new SqlFailure(
                     SqlState.HAS_DEPENDENTS,
                     "cannot " + verb + " \"" + table + "\" because it has row-level security",
@@ -78,6 +81,15 @@ final class PolicyDdl {
                 .ifPresent(reason -> {
                     throw new SqlFailure(SqlState.MALFORMED_QUERY, reason);
                 });
+        Stream.ofNullable(statement.policy())
+                .flatMap(policy -> policy.unknownRoles(enforcer.access().isUser()).stream())
+                .findFirst()
+                .ifPresent(role -> {
+                    throw new SqlFailure(
+                            SqlState.UNKNOWN_SETTING,
+                            "role \"" + role + "\" does not exist",
+                            "'millrace secure' lists and adds users. Tokens have the role authenticated.");
+                });
         String schema = SearchPath.schemaOf(table, catalog.names().schemas());
         String path = schema.equals(SearchPath.PUBLIC) ? "" : "SET search_path = " + SqlToken.literal(schema) + ";\n";
         // The file is in the dialect in which the statement was read, so that it is cut into the same tokens.
@@ -88,10 +100,13 @@ final class PolicyDdl {
 
     private void remove(PolicyStatement statement, String table, List<ProjectPolicies.Declared> found)
             throws IOException {
+        Protection.Table accepted = enforcer.protection().tables().get(table);
+        boolean isAccepted = accepted != null
+                && accepted.policies().stream().anyMatch(policy -> policy.name().equals(statement.name()));
         if (statement.action() == PolicyStatement.Action.DISABLE
                 && policies.of(table).size() > found.size()) {
             throw new SqlFailure(SqlState.HAS_DEPENDENTS, "table \"" + table + "\" has policies", "Drop those first.");
-        } else if (found.isEmpty() && !statement.isConditional()) {
+        } else if (found.isEmpty() && !isAccepted && !statement.isConditional()) {
             throw new SqlFailure(SqlState.UNKNOWN_SETTING, named(statement, table) + " does not exist");
         }
         for (ProjectPolicies.Declared each : found) {
@@ -110,6 +125,12 @@ final class PolicyDdl {
             if (statement.action() == PolicyStatement.Action.DISABLE) { // DROP does not run in a transaction
                 files.onRollback(client, () -> files.write(file));
             }
+        }
+        if (statement.action() == PolicyStatement.Action.DISABLE) {
+            enforcer.change(now -> now.with(table, null));
+            client.onRollback(() -> enforcer.change(now -> now.with(table, accepted)));
+        } else {
+            enforcer.change(now -> now.withoutPolicy(table, statement.name()));
         }
     }
 }

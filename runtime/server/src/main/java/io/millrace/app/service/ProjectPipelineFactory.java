@@ -43,6 +43,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final TableOwners owners = new TableOwners();
     private final ShownTables shown;
     private final ProjectPlans plans;
+    private final PolicyEnforcer policies;
     private final ProjectGraph graph;
     private final AppendOnlyTables appendOnly;
     private final VersionChange.Context context;
@@ -78,11 +79,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.held = new HeldVersions(project.states(), runtime);
         this.shown = new ShownTables(served);
         this.plans = new ProjectPlans(runtime, project, this::runningFor);
-        plans.enforcePoliciesWith(policies -> {
-            served.setPolicies(policies.inForce());
-            Stream.concat(policies.errors().stream(), policies.warnings().stream())
-                    .forEach(each -> notices.say(null, each.getMessage() + ". " + each.hint()));
-        });
+        this.policies = new PolicyEnforcer(project, served, notices);
+        plans.enforcePoliciesWith(policies::declare);
         this.outdated = new OutdatedPlans(plans, notices);
         StoredVersions stored = new StoredVersions(project.states());
         this.graph = new ProjectGraph(runtime.traits(), () -> Predecessors.currentVersions(stored, plans));
@@ -95,7 +93,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.restarts = new InputRestarts(context, graph);
         this.droppedState = new DroppedState(context, plans, stored, predecessors);
         this.changes = new VersionChanges(context, predecessors, renames);
-        this.starts = new VersionStarts(context, restarts, notices);
+        this.starts = new VersionStarts(context, restarts, policies, notices);
         this.stateCheck = new StateCheck(runtime, project);
         this.editable = new EditableTables(this, served, notices);
     }
@@ -127,6 +125,10 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     DroppedState droppedState() {
         return droppedState;
+    }
+
+    PolicyEnforcer policies() {
+        return policies;
     }
 
     InputRestarts restarts() {
@@ -505,6 +507,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     @Override
     public void rollBack(String name, PlannedScript newest) {
         project.states().rollBack(name, newest);
+        policies.rollBack(name);
     }
 
     @Override

@@ -340,7 +340,7 @@ final class Renames {
         }
     }
 
-    /** The served tables that a version writes under a new name, and that can get a copy of their rows. */
+    /** The served tables that a version writes under a new name. */
     static List<RenamedTable> inNewTopics(
             VersionChange.Context context, PlannedScript old, PlannedScript wanted, StateMapping mapping) {
         return pairs(old.sinks(), wanted.sinks()).stream()
@@ -348,8 +348,7 @@ final class Renames {
                         && table.from()
                                 .name()
                                 .equals(mapping.formerName(table.to().name()))
-                        && !context.isWritten().test(table.from().name())
-                        && table.canBeCopied(context.history()))
+                        && !context.isWritten().test(table.from().name()))
                 .toList();
     }
 }

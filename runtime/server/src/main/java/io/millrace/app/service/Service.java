@@ -78,6 +78,7 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     private volatile Supplier<List<ServedTable>> written = List::of;
     private PipelineAlerts alerts = PipelineAlerts.none();
+    private AccessControl access = AccessControl.NONE;
     private boolean waitsForApply;
     private Set<String> ddlServers = Set.of();
     private Duration removedStateRetention = Duration.ofDays(REMOVED_STATE_DAYS);
@@ -130,6 +131,11 @@ public final class Service implements PipelineControl, AutoCloseable {
     /** Has the alerts of its pipelines raised; said before they start. */
     public void alertWith(PipelineAlerts newAlerts) {
         alerts = newAlerts;
+    }
+
+    /** Has rights follow renames, and the roles of policies checked. Call it before the start. */
+    public void protectWith(AccessControl control) {
+        access = control;
     }
 
     /** Has every edit of a pipeline wait until a command applies it; said before they start. */
@@ -236,6 +242,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     private void start(ProjectPipelineFactory factory) {
         factory.project().states().recover();
         written = factory::written;
+        factory.policies().lead(access, new RunningSql(factory, supervisors::get));
         CommitLog.at(factory.project().bootstrapServers())
                 .ifPresent(log -> log.keepEveryChange(
                         topic -> startup.remaining() != null || factory.graph().isRead(topic)));
@@ -342,6 +349,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                 rebuilds.update();
                 acknowledgements.forEach(Runnable::run);
             });
+            steps.attempt("update the row policies", factory.policies()::confirm);
             steps.attempt("look for expired state", () -> Objects.requireNonNull(started)
                     .expiry()
                     .look(

@@ -123,9 +123,9 @@ final class VersionChange implements RefillPlan.Tables {
         continued.addAll(context.transitions().continuedLogs(pipeline, wanted));
         this.returning = new TreeSet<>(context.transitions().returningLogs(pipeline, wanted));
         continued.removeIf(table -> !isLog(table) && (mapping == null || !mapping.isUnchanged(table)));
-        if (mapping != null) {
-            copied.addAll(Renames.inNewTopics(context, old, wanted, mapping));
-        }
+        renamedTables().stream()
+                .filter(table -> table.canBeCopied(context.history()))
+                .forEach(copied::add);
         for (RenamedTable table : copied) {
             if (kinds.get(table.to().name()) == Destination.Kind.LOG) {
                 continued.add(table.to().name());
@@ -270,6 +270,11 @@ final class VersionChange implements RefillPlan.Tables {
     /** The logs and append-only tables that keep their rows in a rebuild, and get only new ones. */
     Set<String> continued() {
         return continued;
+    }
+
+    /** The served tables that it writes under a new name. */
+    List<RenamedTable> renamedTables() {
+        return mapping == null ? List.of() : Renames.inNewTopics(context, old, wanted, mapping);
     }
 
     List<RenamedTable> copied() {

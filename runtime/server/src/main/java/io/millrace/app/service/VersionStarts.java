@@ -26,6 +26,7 @@ final class VersionStarts {
     private final StateTransitions transitions;
     private final AppendOnlyTables appendOnly;
     private final InputRestarts restarts;
+    private final PolicyEnforcer policies;
     private final Notices notices;
     private final TableCopy copies;
 
@@ -37,7 +38,8 @@ final class VersionStarts {
 
     private record Decided(PlannedScript script, VersionChanges.Verdict verdict) {}
 
-    VersionStarts(VersionChange.Context context, InputRestarts restarts, Notices notices) {
+    VersionStarts(VersionChange.Context context, InputRestarts restarts, PolicyEnforcer policies, Notices notices) {
+        this.policies = policies;
         this.restarts = restarts;
         this.context = context;
         this.transitions = context.transitions();
@@ -87,6 +89,7 @@ final class VersionStarts {
         Set<String> replaced = new TreeSet<>(maintained);
         if (change != null) {
             replaced.removeAll(change.continued());
+            change.renamedTables().forEach(policies::rename);
             copyRenamed(pipeline, change);
         }
         boolean resumes = appendOnly.resumes(pipeline, script);

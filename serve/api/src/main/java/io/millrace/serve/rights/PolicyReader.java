@@ -3,6 +3,7 @@ package io.millrace.serve.rights;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.access.Claims;
+import io.millrace.base.PolicyCast;
 import io.millrace.base.RowPolicy;
 import io.millrace.base.RowPolicy.Comparison;
 import io.millrace.base.RowPolicy.Kind;
@@ -40,8 +41,15 @@ public record PolicyReader(@Nullable String user, @Nullable Claims claims) {
                 return Optional.of(subject + "names a column '" + name + "' that does not exist");
             } else if (comparison.operator() != RowPolicy.Operator.NULL
                     && comparison.right().kind() == Kind.CONSTANT
-                    && !fits(column, comparison.right().parts().get(0))) {
+                    && new PolicyReader(null, null)
+                            .text(comparison.right())
+                            .filter(value -> fits(column, value))
+                            .isEmpty()) {
                 return Optional.of(subject + "compares column '" + name + "' with a constant of another type");
+            } else if (column.kind() != TableColumn.Kind.TEXT
+                    && !comparison.right().casts().stream().allMatch(PolicyCast::converts)) {
+                return Optional.of(subject + "compares column '" + name
+                        + "' with a cast that policies do not support; cast to a built-in type");
             }
         }
         return Optional.empty();
@@ -111,7 +119,10 @@ public record PolicyReader(@Nullable String user, @Nullable Claims claims) {
         Optional<String> left = text(comparison.left());
         Optional<String> right = text(comparison.right());
         return switch (comparison.operator()) {
-            case NULL -> right.equals(Optional.of(String.valueOf(left.isEmpty())));
+            // A cast that fails gives no NULL: in PostgreSQL, it is an error.
+            case NULL ->
+                left.isPresent() == beforeCasts(comparison.left()).isPresent()
+                        && right.equals(Optional.of(String.valueOf(left.isEmpty())));
             case IN -> left.isPresent() && elements(comparison.right()).anyMatch(left.get()::equals);
             case EQ -> left.isPresent() && left.equals(right);
             case NE -> left.isPresent() && right.isPresent() && !left.equals(right);
@@ -120,6 +131,14 @@ public record PolicyReader(@Nullable String user, @Nullable Claims claims) {
     }
 
     private Optional<String> text(Operand operand) {
+        Optional<String> value = beforeCasts(operand);
+        for (PolicyCast cast : operand.casts()) {
+            value = value.flatMap(cast::apply);
+        }
+        return value;
+    }
+
+    private Optional<String> beforeCasts(Operand operand) {
         return switch (operand.kind()) {
             case USER -> Optional.ofNullable(user);
             case CLAIM ->

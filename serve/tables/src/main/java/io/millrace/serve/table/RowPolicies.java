@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param byTable only operators read such a table whole, even if its list is empty
  * @param topics those of these tables
  * @param problems what is wrong with the statements, for the health check
+ * @param heldBack the tables whose earlier policies still apply too
  */
-public record RowPolicies(Map<String, List<RowPolicy>> byTable, Set<String> topics, List<String> problems) {
-    public static final RowPolicies NONE = new RowPolicies(Map.of(), Set.of(), List.of());
+public record RowPolicies(
+        Map<String, List<RowPolicy>> byTable, Set<String> topics, List<String> problems, Set<String> heldBack) {
+    public static final RowPolicies NONE = new RowPolicies(Map.of(), Set.of(), List.of(), Set.of());
 
     /** @param policies null if the table has no row-level security */
     public RowPolicies with(TableDescriptor table, @Nullable List<RowPolicy> policies) {
@@ -29,7 +32,15 @@ public record RowPolicies(Map<String, List<RowPolicy>> byTable, Set<String> topi
             tables.put(table.name(), policies);
             newTopics.add(table.topic());
         }
-        return new RowPolicies(tables, newTopics, problems);
+        return new RowPolicies(tables, newTopics, problems, heldBack);
+    }
+
+    public RowPolicies withProblem(String problem) {
+        return new RowPolicies(
+                byTable,
+                topics,
+                Stream.concat(problems.stream(), Stream.of(problem)).toList(),
+                heldBack);
     }
 
     /** With the topic that a table is served from, which during an edit may not be the one that its file names. */

@@ -127,12 +127,16 @@ public final class ServedTables {
     }
 
     /** The text has no current figure, since streams repeat a warning whenever it changes. */
-    private static List<String> withLagWarnings(List<String> warnings, List<ServedTable> wanted) {
+    private List<String> withLagWarnings(List<String> warnings, List<ServedTable> wanted) {
         List<String> all = new ArrayList<>(warnings);
         for (ServedTable table : wanted) {
             if (table.isHeld()) {
                 all.add("Table " + table.descriptor().name()
                         + " is stale: it waits for a pipeline that rebuilds its results on a Flink cluster.");
+            }
+            if (policies.heldBack().contains(table.descriptor().name())) {
+                all.add("The earlier policies of table " + table.descriptor().name()
+                        + " also apply, until the edit that has changed them has taken effect.");
             }
             if (table.lag().compareTo(MAX_LAG) > 0) {
                 all.add("Table " + table.descriptor().name() + " is stale: this server is more than "

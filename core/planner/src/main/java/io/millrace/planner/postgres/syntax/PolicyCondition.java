@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres.syntax;
 
+import io.millrace.base.PolicyCast;
 import io.millrace.base.RowPolicy;
 import io.millrace.base.RowPolicy.Comparison;
 import io.millrace.base.RowPolicy.Kind;
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
 final class PolicyCondition {
     private static final int MAX_ALTERNATIVES = 256;
     private static final Set<String> TEXT_TYPES = Set.of("text", "varchar");
+    private static final Set<String> INTEGER_TYPES = Set.of("int2", "int4", "int8");
+    private static final PolicyCast WHOLE_NUMBER = new PolicyCast("numeric", List.of(19, 0));
     private static final Map<String, Operator> OPERATORS = Map.of(
             "=",
             Operator.EQ,
@@ -106,7 +109,6 @@ final class PolicyCondition {
                 || TEXT_TYPES.contains(cast.type().name());
     }
 
-    /** A value takes the type of the column that it is compared with, so its cast says nothing more. */
     private static Operand operand(Expr written) {
         Expr value = unwrapped(written);
         if (value instanceof Expr.Cast cast) {
@@ -117,7 +119,13 @@ final class PolicyCondition {
                                 "A cast of a column in a policy",
                                 "Leave it out: the other side takes the column's type.");
             }
-            return inner;
+            TypeName type = cast.type();
+            // PostgreSQL rounds a number to an integer, and refuses a text with a fraction.
+            boolean isNumber = unwrapped(cast.value()) instanceof Expr.Cast before
+                    ? !isText(before)
+                    : unwrapped(cast.value()) instanceof Expr.Literal literal && !literal.isString();
+            return (isNumber && INTEGER_TYPES.contains(type.name()) ? inner.castTo(WHOLE_NUMBER) : inner)
+                    .castTo(new PolicyCast(type.name(), type.modifiers()));
         } else if (value instanceof Expr.Name name && name.parts().size() == 1) {
             return new Operand(Kind.COLUMN, name.parts());
         } else if (value instanceof Expr.Literal literal
@@ -138,7 +146,8 @@ final class PolicyCondition {
         boolean isSetting = value instanceof Expr.Call call
                 && call.name().equals("current_setting")
                 && !call.arguments().isEmpty()
-                && operand(call.arguments().get(0)).equals(Operand.constant("request.jwt.claims"));
+                && operand(call.arguments().get(0)).kind() == Kind.CONSTANT
+                && operand(call.arguments().get(0)).parts().equals(List.of("request.jwt.claims"));
         return isSetting || isCall(value, "auth.jwt") ? List.of() : field(value, "->");
     }
 
