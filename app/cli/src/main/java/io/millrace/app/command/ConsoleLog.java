@@ -24,19 +24,18 @@ import org.jspecify.annotations.Nullable;
  * because reading the same from XML loads about 500 classes in every command.
  */
 public final class ConsoleLog extends ContextAwareBase implements Configurator {
-    /** These write for the user: what is waited for, what was lost, what is restarted. */
+    /** These write for the user: what is waited for, what was lost, what is restarted. All other packages of Millrace show their warnings. */
     private static final Map<String, Level> NOTICES = Map.of(
             "io.millrace.connect", Level.INFO,
             "io.millrace.engine", Level.INFO,
             "io.millrace.backbone", Level.INFO,
             "io.millrace.serve.alert", Level.INFO,
-            "io.millrace.serve.log.FollowedTables", Level.WARN,
-            "io.millrace.app.pipeline.ReplayHolds", Level.WARN,
+            "io.millrace.python", Level.INFO,
             "io.millrace.sql", Level.INFO);
 
     /** An exception that ends a thread or a request is always shown, with its stack trace. */
     private static final Map<String, Level> DEFECTS = Map.of(
-            "io.millrace.base.Threads", Level.ERROR,
+            "io.millrace.base.Threads", Level.WARN,
             "io.millrace.serve.http", Level.WARN,
             "io.millrace.registry", Level.WARN,
             "io.millrace.access", Level.WARN);
@@ -74,15 +73,22 @@ public final class ConsoleLog extends ContextAwareBase implements Configurator {
     public static void install(LoggerContext loggers) {
         Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.toLevel(System.getProperty("millrace.log", "OFF")));
-        root.addAppender(appender(loggers, "stderr", "%d{HH:mm:ss.SSS} %-5level %logger{30} - %msg%n%ex"));
-        DEFECTS.forEach((name, level) -> loggers.getLogger(name).setLevel(level));
+        Appender<ILoggingEvent> details =
+                appender(loggers, "stderr", "%d{HH:mm:ss.SSS} %-5level %logger{30} - %msg%n%ex");
+        root.addAppender(details);
+        DEFECTS.forEach((name, level) -> route(loggers.getLogger(name), level, details));
+
         Appender<ILoggingEvent> notices = appender(loggers, "notices", "%msg%n%nopex");
-        NOTICES.forEach((name, level) -> {
-            Logger logger = loggers.getLogger(name);
-            logger.setLevel(level);
-            logger.setAdditive(false);
-            logger.addAppender(notices);
-        });
+        NOTICES.forEach((name, level) -> route(loggers.getLogger(name), level, notices));
+        if (!root.isWarnEnabled()) {
+            route(loggers.getLogger("io.millrace"), Level.WARN, notices);
+        }
+    }
+
+    private static void route(Logger logger, Level level, Appender<ILoggingEvent> appender) {
+        logger.setLevel(level);
+        logger.setAdditive(false);
+        logger.addAppender(appender);
     }
 
     private static Appender<ILoggingEvent> appender(LoggerContext loggers, String name, String pattern) {

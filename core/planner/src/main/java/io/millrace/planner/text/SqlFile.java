@@ -14,6 +14,10 @@ import java.nio.file.Path;
  * @param text the text as it stands in the file, variables not yet substituted
  */
 public record SqlFile(String name, String text) {
+    /** A byte order mark is not part of the text. */
+    public SqlFile {
+        text = text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
 
     /** Reads a UTF-8 file. */
     public static SqlFile read(Path path) {

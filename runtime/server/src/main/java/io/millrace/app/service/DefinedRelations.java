@@ -49,7 +49,11 @@ final class DefinedRelations implements ProjectRelations {
     private static final String QUERY_FILE = "$query.sql";
 
     private final Supplier<@Nullable ProjectPipelineFactory> started;
-    private final Semaphore scans = new Semaphore(MAX_SCANS);
+    private final Semaphore scans;
+
+    /** Null if it follows the project. */
+    private final @Nullable Known pinned;
+
     private final AtomicReference<@Nullable Known> known = new AtomicReference<>();
 
     /** What is known about one catalog. */
@@ -65,13 +69,26 @@ final class DefinedRelations implements ProjectRelations {
 
     /** @param started gives null until the project has started */
     DefinedRelations(Supplier<@Nullable ProjectPipelineFactory> started) {
+        this(started, new Semaphore(MAX_SCANS), null);
+    }
+
+    private DefinedRelations(
+            Supplier<@Nullable ProjectPipelineFactory> started, Semaphore scans, @Nullable Known pinned) {
         this.started = started;
+        this.scans = scans;
+        this.pinned = pinned;
+    }
+
+    @Override
+    public ProjectRelations pinned() {
+        Known now = known();
+        return now == null ? ProjectRelations.NONE : new DefinedRelations(started, scans, now);
     }
 
     private @Nullable Known known() {
         ProjectPipelineFactory factory = started.get();
-        if (factory == null) {
-            return null;
+        if (factory == null || pinned != null) {
+            return pinned;
         }
         ProjectCatalog catalog = factory.plans().catalog();
         return known.updateAndGet(last -> last != null && last.catalog().equals(catalog)
@@ -124,8 +141,8 @@ final class DefinedRelations implements ProjectRelations {
 
     @Override
     public Set<String> schemas() {
-        ProjectPipelineFactory factory = started.get();
-        return factory == null ? Set.of() : factory.plans().catalog().names().schemas();
+        Known now = known();
+        return now == null ? Set.of() : now.catalog().names().schemas();
     }
 
     @Override

@@ -93,8 +93,7 @@ final class FileChanges {
     }
 
     boolean isSaved(ProjectFile file) throws IOException {
-        return Files.readString(folder.resolve(file.path()))
-                .equals(file.source().text());
+        return new SqlFile(file.source().name(), Files.readString(folder.resolve(file.path()))).equals(file.source());
     }
 
     /** Fails if the file has been edited since the server read it. */

@@ -131,6 +131,12 @@ final class Catalog {
         shownOfProject = ofProject;
     }
 
+    synchronized Set<String> described() {
+        return shown.stream()
+                .map(TableDescriptor::name)
+                .collect(Collectors.toCollection(() -> new TreeSet<>(String.CASE_INSENSITIVE_ORDER)));
+    }
+
     /** A served table hides a view or source whose name differs in case only. */
     private static List<Relation> merged(List<TableDescriptor> served, List<Relation> ofProject) {
         Map<String, Kind> kinds = new HashMap<>();

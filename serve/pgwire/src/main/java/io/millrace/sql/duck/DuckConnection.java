@@ -21,6 +21,7 @@ final class DuckConnection implements AutoCloseable {
     private final DuckDBConnection connection;
     private ZoneId zone = ZoneOffset.UTC;
     private long valueLimitBytes = -1;
+    private boolean hasSnapshot;
 
     DuckConnection(Connection database) throws SQLException {
         connection = ((DuckDBConnection) database).duplicate();
@@ -38,6 +39,20 @@ final class DuckConnection implements AutoCloseable {
 
     Connection jdbc() {
         return connection;
+    }
+
+    /** DuckDB takes the snapshot of a transaction when that first uses the database. */
+    void beginSnapshot() throws SQLException {
+        endSnapshot();
+        hasSnapshot = true;
+        execute(connection, "BEGIN; SELECT count(*) FROM served_schemas");
+    }
+
+    void endSnapshot() throws SQLException {
+        if (hasSnapshot) {
+            hasSnapshot = false;
+            execute(connection, "ROLLBACK");
+        }
     }
 
     void setZone(ZoneId wanted) throws SQLException {

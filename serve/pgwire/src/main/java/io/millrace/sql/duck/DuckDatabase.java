@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -169,11 +170,18 @@ public final class DuckDatabase implements AutoCloseable {
         return relations;
     }
 
-    /** Takes up views and sources that have been described since a query borrowed its connection. */
-    synchronized void updateCatalog() throws SQLException {
-        if (opened != null && !isClosed()) {
-            opened.catalog().update(tables, relations);
+    /**
+     * Has a connection see one version of the project until it is given back, whatever other statements do to the shared catalog.
+     *
+     * @return the relations that have columns in it
+     */
+    synchronized Set<String> pinCatalog(ProjectRelations version, DuckConnection connection) throws SQLException {
+        if (opened == null || isClosed()) {
+            throw stopping();
         }
+        opened.catalog().update(tables, version);
+        connection.beginSnapshot();
+        return opened.catalog().described();
     }
 
     private Opened open() throws SQLException {

@@ -85,7 +85,7 @@ final class DuckQuery implements Rows {
         this.database = database;
         this.context = context;
         this.betweenChunks = betweenChunks;
-        this.unserved = new UnservedRelations(database, context);
+        this.unserved = new UnservedRelations(database, database.relations().pinned(), context);
         this.query = printed != null ? new DuckText(tokens.rest()) : Dialect.translate(tokens.rest(), context);
         this.text = isExplained ? query.between(explain, "") : query;
         this.memory = new NativeMemory(database.memoryBytes());
@@ -136,7 +136,7 @@ final class DuckQuery implements Rows {
                 return use.of(statement);
             }
             JsonNode tree = new QueryGuard(query, context.tables().keySet()).check(connection.jdbc());
-            unserved.provide(tree);
+            unserved.provide(tree, connection);
             Scripts.requireSmallExpansion(tree);
             limits = ValueSizes.limits(tree, this::rowsOf, database.memoryBytes());
             connection.setValueLimit(valueLimitBytes());
@@ -145,7 +145,7 @@ final class DuckQuery implements Rows {
                 DuckConnection.execute(
                         connection.jdbc(),
                         "SET VARIABLE session = "
-                                + Token.string(SessionValues.variable(context, database.relations(), text.sql())));
+                                + Token.string(SessionValues.variable(context, unserved.project(), text.sql())));
             }
             if (isStrict) {
                 new StrictTypes(query).check(tree, connection.jdbc());
@@ -365,6 +365,7 @@ final class DuckQuery implements Rows {
             if (statement != null) {
                 statement.close();
             }
+            connection.endSnapshot();
             // Only the next statement makes DuckDB let go of a result that was not read to its end.
             DuckConnection.execute(connection.jdbc(), "RESET VARIABLE session");
             database.giveBack(connection);

@@ -141,6 +141,10 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         return table.name() + GeneratedKey.withColumns(table);
     }
 
+    static boolean isSignatureOf(String signature, String table) {
+        return signature.startsWith(table + "[");
+    }
+
     /** The FROM item, whose columns are {@code c0}, {@code c1}, … */
     static String call(TableDescriptor table) {
         return NAME + "(" + Token.string(signature(table)) + ")";

@@ -7,6 +7,7 @@ import io.millrace.sql.table.ProjectRelations.Relation;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The views and sources that one query reads. Their columns are known only once they are planned, which the first query to ask does. */
@@ -22,26 +24,23 @@ final class UnservedRelations {
     private static final Set<String> LISTS_OF_COLUMNS = Set.of("pg_attribute", "columns");
 
     private final DuckDatabase database;
+    private final ProjectRelations project;
     private final QueryContext context;
     private final Map<String, SqlFailure> failures = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-    UnservedRelations(DuckDatabase database, QueryContext context) {
+    UnservedRelations(DuckDatabase database, ProjectRelations project, QueryContext context) {
+        this.project = project;
         this.database = database;
         this.context = context;
     }
 
     private List<Relation> all() {
-        return database.relations().list().stream()
-                .filter(each -> !each.kind().isServed())
-                .toList();
+        return project.list().stream().filter(each -> !each.kind().isServed()).toList();
     }
 
     /** Has DuckDB know those that a parse tree names, and all if it reads columns from the catalog. */
-    void provide(JsonNode tree) throws SQLException {
+    void provide(JsonNode tree, DuckConnection connection) throws SQLException {
         List<Relation> all = all();
-        if (all.isEmpty()) {
-            return;
-        }
         Set<String> named = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         addTables(tree, named);
         boolean listsColumns = LISTS_OF_COLUMNS.stream().anyMatch(named::contains);
@@ -49,13 +48,42 @@ final class UnservedRelations {
             if (listsColumns || named.contains(relation.name())) {
                 context.cancellation().check();
                 try {
-                    database.relations().describe(relation.name(), named.contains(relation.name()));
+                    project.describe(relation.name(), named.contains(relation.name()));
                 } catch (SqlFailure e) {
                     failures.put(relation.name(), e); // the name may as well be that of a common table
                 }
             }
         }
-        database.updateCatalog();
+        if (listsColumns || all.stream().map(Relation::name).anyMatch(named::contains)) {
+            Set<String> described = database.pinCatalog(project, connection);
+            if (listsColumns) {
+                reportUndescribed(described, tree);
+            }
+        }
+    }
+
+    /** Clients take a relation without columns at its word. One that a query does not ask for must not keep it from listing the others. */
+    private void reportUndescribed(Set<String> described, JsonNode tree) {
+        Set<String> constants = tree.findValues("literal").stream()
+                .map(constant -> constant.path("text").asText())
+                .collect(Collectors.toSet());
+        for (Relation relation : project.list()) {
+            String name = relation.name();
+            if (described.contains(name)) {
+                continue;
+            }
+            String problem = "the columns of \"" + name + "\" are not known, because it is starting or has an error";
+            if (constants.contains(name) || constants.contains(name.substring(name.indexOf('.') + 1))) {
+                throw new SqlFailure(
+                        SqlState.SQL_UNAVAILABLE, problem, "Select from it to see why, or run 'millrace check'.");
+            } else if (!relation.kind().isServed()) {
+                context.warn().accept(problem);
+            }
+        }
+    }
+
+    ProjectRelations project() {
+        return project;
     }
 
     private static void addTables(JsonNode node, Set<String> names) {
@@ -68,10 +96,15 @@ final class UnservedRelations {
     /** Null if none has this {@linkplain TableScan#signature signature}. */
     @Nullable
     Scannable find(String signature) {
+        // A query that was bound before the last change of the project can run if the columns are still the same.
+        all().stream()
+                .filter(relation ->
+                        relation.descriptor() == null && TableScan.isSignatureOf(signature, relation.name()))
+                .forEach(relation -> project.describe(relation.name(), true));
         for (Relation relation : all()) {
             TableDescriptor columns = relation.descriptor();
             if (columns != null && TableScan.signature(columns).equals(signature)) {
-                Scannable rows = database.relations().rows(relation.name(), reader());
+                Scannable rows = project.rows(relation.name(), reader());
                 return rows.descriptor().equals(columns) ? rows : null;
             }
         }

@@ -115,25 +115,25 @@ final class QueryPlanner {
     }
 
     private ReadCatalog catalog() {
+        ProjectRelations project = session.database().relations().pinned();
         return new ReadCatalog(
-                session.database().relations().definitions(),
-                this::table,
+                project.definitions(),
+                name -> table(project, name),
                 session.names().path(),
                 session.transaction().startTime().atZone(session.settings().zone()));
     }
 
-    private Optional<TableDescriptor> table(String name) {
+    private Optional<TableDescriptor> table(ProjectRelations project, String name) {
         Stream<TableDescriptor> served = session.transaction().keepsMoment()
                 ? session.context(statement).tables().values().stream().map(TableMoment::descriptor)
                 : session.tables().descriptors();
         return served.filter(table -> table.name().equals(name)
                         || GeneratedKey.relation(table).equals(name))
                 .findFirst()
-                .or(() -> unserved(name));
+                .or(() -> unserved(project, name));
     }
 
-    private Optional<TableDescriptor> unserved(String name) {
-        ProjectRelations project = session.database().relations();
+    private static Optional<TableDescriptor> unserved(ProjectRelations project, String name) {
         Supplier<Optional<ProjectRelations.Relation>> relation = () -> project.list().stream()
                 .filter(each -> each.name().equals(name) && !each.kind().isServed())
                 .findFirst();
@@ -147,11 +147,12 @@ final class QueryPlanner {
 
     /** The tables, views and sources that the query names. */
     List<TableDescriptor> namedTables() {
+        ProjectRelations project = session.database().relations().pinned();
         return Stream.concat(
                         session.tables().descriptors().filter(table -> SqlTables.isNamed(table.name(), statement)),
-                        session.database().relations().list().stream()
+                        project.list().stream()
                                 .filter(each -> !each.kind().isServed() && SqlTables.isNamed(each.name(), statement))
-                                .flatMap(each -> unserved(each.name()).stream()))
+                                .flatMap(each -> unserved(project, each.name()).stream()))
                 .toList();
     }
 }

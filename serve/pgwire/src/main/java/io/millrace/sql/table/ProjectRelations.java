@@ -85,6 +85,11 @@ public interface ProjectRelations {
      */
     record TransactionRows(boolean isRepeatable, Function<String, Optional<Stream<byte[]>>> ofTopic) {}
 
+    /** The same for one statement, to which later changes of the project make no difference. */
+    default ProjectRelations pinned() {
+        return this;
+    }
+
     List<Relation> list();
 
     /** Those besides {@code public}. */
