@@ -166,6 +166,14 @@ public interface Source extends AutoCloseable {
     /** Says, before {@link #createReaders}, that watermarks are derived from its rows, so that it should tag its {@link Substream}s if it has any. */
     default void tagSubstreams() {}
 
+    /**
+     * Whether an event whose row cannot be decoded gives the deletion of its key besides the dead letter, unless the key cannot be decoded
+     * either. Also asked after {@link #close}.
+     */
+    default boolean deletesUndecodableRows() {
+        return false;
+    }
+
     /** Whether the last column of its batches has such tags. Also asked after {@link #close}. */
     default boolean tagsSubstreams() {
         return false;

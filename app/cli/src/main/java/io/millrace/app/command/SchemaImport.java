@@ -51,7 +51,8 @@ final class SchemaImport {
         if (views != null) {
             writeViews(
                     project.folder(),
-                    ViewImport.of(server, views, project.open(runtime).project()));
+                    ViewImport.of(server, views, project.open(runtime).project()),
+                    views.zone());
         }
         list("Note", ofServer.stream().filter(problem -> !problem.isError()));
         list("Change this before a view reads these tables", ofTables.stream());
@@ -59,10 +60,13 @@ final class SchemaImport {
         return ofServer.stream().noneMatch(Problem::isError);
     }
 
-    private static void writeViews(Path folder, ViewImport.Result result) {
+    private static void writeViews(Path folder, ViewImport.Result result, String zone) {
         result.files().forEach((path, text) -> write(folder, path, text));
         System.out.println(folder.resolve("views").normalize() + ": " + result.views() + " of "
                 + count((long) result.views() + result.skipped().size(), "view"));
+        if (result.views() > 0) {
+            System.out.println("  Their time zone is " + zone + ".");
+        }
         result.skipped().forEach((view, reason) -> System.out.println("  " + view + " cannot run: " + reason));
         result.warnings().forEach(warning -> System.out.println(warning.render()));
     }

@@ -164,9 +164,11 @@ public final class VerifyCommand implements Callable<Integer> {
         List<String> lines = new ArrayList<>(List.of(result.path("table").asText() + " " + verdict + "."));
         if (result.hasNonNull("method")) {
             lines.add(
-                    result.path("method").asText().equals("duckdb")
-                            ? "  DuckDB ran the query over the stored rows of its inputs."
-                            : "  The query was planned afresh, and computed from scratch.");
+                    switch (result.path("method").asText()) {
+                        case "duckdb" -> "  DuckDB ran the query over the stored rows of its inputs.";
+                        case "database" -> "  The database ran its own view, at the same point of its log.";
+                        default -> "  The query was planned afresh, and computed from scratch.";
+                    });
         }
         if (result.path("lateRows").asLong() > 0) {
             lines.add("  Dropped as late: " + rows(result.path("lateRows")) + " of its pipeline's input.");

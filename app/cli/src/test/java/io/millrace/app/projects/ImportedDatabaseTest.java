@@ -133,6 +133,82 @@ class ImportedDatabaseTest {
     }
 
     @Test
+    @Tag("gate")
+    void viewsEqualThoseOfTheDatabaseOrSayWhyNot() throws Exception {
+        try (PostgresServer database =
+                PostgresServer.start("wal_level=logical", "timezone=America/New_York", "log_timezone=UTC")) {
+            database.execute("""
+                    CREATE TABLE wallets (id numeric PRIMARY KEY, balance numeric);
+                    CREATE TABLE sales (id int PRIMARY KEY, at timestamptz, n int, doc jsonb, data bytea, tags text[], term interval);
+                    INSERT INTO wallets VALUES (1, 5), (2, 250e18), ('NaN', 1);
+                    INSERT INTO wallets SELECT generate_series(3, 30), 1;
+                    INSERT INTO sales VALUES (1, '2026-03-31 21:00-04', 1, '{"b": [1.50], "a": null}', 'ab', '{x,NULL}', '1 day');
+                    CREATE VIEW funded AS SELECT id FROM wallets WHERE balance <> 0;
+                    CREATE VIEW above AS SELECT count(*) FROM funded;
+                    CREATE VIEW daily AS SELECT at::date, sum(n), avg(n / 3.0) FROM sales GROUP BY 1;
+                    CREATE VIEW whole AS SELECT * FROM sales;
+                    CREATE VIEW past AS SELECT id, at < now() AS is_past FROM sales""");
+            assertThat(CommandRun.succeed(
+                            "init",
+                            folder.toString(),
+                            "--from",
+                            "postgresql://postgres@127.0.0.1:" + database.port() + "/postgres",
+                            "--views"))
+                    .contains("5 of 5 views", "America/New_York");
+            try (Server server = start("PGPASSWORD", "")) {
+                assertThat(warnings(server, "above")).contains("leaves 2 rows out of funded");
+                assertThat(warnings(server, "past")).contains("does not follow the clock");
+                server.stop();
+            }
+            try (Server server = start("PGPASSWORD", "")) {
+                assertThat(verifyUnderWrites(database, server))
+                        .contains("funded different database", "daily equal database", "whole equal database");
+                assertThat(warnings(server, "above")).contains("leaves 2 rows");
+                database.execute("UPDATE wallets SET balance = 1; DELETE FROM wallets WHERE id = 'NaN'");
+                assertThat(warnings(server, "above")).doesNotContain("incomplete");
+
+                String before = server.ask("SELECT sum FROM daily");
+                server.ask("SET millrace.read_your_writes = off");
+                database.execute(
+                        "DROP VIEW whole, past; ALTER TABLE sales ALTER id TYPE text USING 'A-' || id; INSERT INTO sales (id, at) VALUES ('B', '2030-01-01')");
+                Await.until("the view follows the migration", () -> {
+                    assertThat(server.ask("SELECT sum FROM daily WHERE at = '2026-03-31'"))
+                            .isEqualTo(before);
+                    return server.ask("SELECT count(*) FROM daily").equals("2");
+                });
+            }
+        }
+    }
+
+    private static String warnings(Server server, String table) throws Exception {
+        JsonNode answer = server.get("/api/tables/" + table + "?wait=true");
+        assertThat(answer.has("rows")).as(answer.toString()).isTrue();
+        return answer.path("warnings").toString();
+    }
+
+    /** The same row changes all the time, so two views are equal only at the same point. */
+    private static List<String> verifyUnderWrites(PostgresServer database, Server server) throws Exception {
+        try (Connection writer = DriverManager.getConnection(database.jdbcUrl(), PostgresServer.USER, "")) {
+            server.post("/api/verify");
+            Await.until("the verification ends", () -> {
+                for (int i = 0; i < 5; i++) {
+                    assertThat(Server.ask(writer, "UPDATE sales SET n = n + 1")).isEmpty();
+                }
+                return server.get("/api/verify").path("run").hasNonNull("finishedMillis");
+            });
+        }
+        JsonNode results = server.get("/api/verify").at("/run/results");
+        System.out.println(results);
+        return results.valueStream()
+                .map(each -> String.join(
+                        " ",
+                        each.path("table").asText(),
+                        each.path("outcome").asText(),
+                        each.path("method").asText()))
+                .toList();
+    }
+
+    @Test
     void initSaysWhatToChange() throws Exception {
         try (PostgresServer database = PostgresServer.start()) {
             database.execute(SHOP + "; CREATE USER reader");

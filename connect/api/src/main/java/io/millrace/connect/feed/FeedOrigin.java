@@ -1,10 +1,13 @@
 package io.millrace.connect.feed;
 
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.verify.RangeMatcher.Checksum;
 import io.millrace.verify.RowPace;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +57,24 @@ public interface FeedOrigin {
     /** Those of some columns that a topic keeps current. It need not keep one that no pipeline reads. */
     default List<String> copiedColumns(String topic, List<String> declared) throws InterruptedException {
         return declared;
+    }
+
+    /** Runs while the topics of a feed hold exactly one state of its system, and take no changes. It must end within seconds. */
+    @FunctionalInterface
+    interface AtState {
+        /** Returns false if that state is of no use. */
+        boolean run() throws InterruptedException;
+    }
+
+    /**
+     * Has the system answer one of its own queries, from a state that the topics have too.
+     *
+     * @param rows takes each row as a JSON object
+     * @return false, without any row, if no such state came about; another attempt may find one
+     */
+    default boolean query(String topic, String sql, AtState atState, Consumer<String> rows, RowPace pace)
+            throws InterruptedException {
+        throw new MillraceException(ErrorCode.USAGE, "the source of this table answers no queries");
     }
 
     /** Starts to copy a topic's table again. The next {@link #read} waits for that. */

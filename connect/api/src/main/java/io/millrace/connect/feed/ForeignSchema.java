@@ -33,7 +33,8 @@ public record ForeignSchema(List<Type> types, List<Table> tables) {
      * @param calls the ids of the {@link Routine}s in its query
      * @param reads the relations in it, each as schema, dot and name
      */
-    public record View(String schema, String name, String query, List<String> calls, List<String> reads) {}
+    public record View(
+            String schema, String name, String query, List<String> calls, List<String> reads, boolean isMaterialized) {}
 
     /**
      * A function that is not built into the database.

@@ -80,6 +80,12 @@ record CopiedSchema(
         return new Update(new CopiedSchema(tables, Set.copyOf(present.keySet()), valid.columns, stored), null);
     }
 
+    /** Whether a column has been copied with another type than it has now. */
+    boolean hasChanged(String column, List<SourceTable> now) {
+        String copied = columns.get(column);
+        return copied != null && !copied.equals(digests(now, any -> true).get(column));
+    }
+
     private boolean isRewritten(String column, @Nullable ColumnStorage now) {
         ColumnStorage before = storage == null ? null : storage.get(column);
         return before != null && now != null && !now.keepsValuesOf(before);

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +116,12 @@ final class DatabaseOrigin implements FeedOrigin {
             return null;
         }
         return ranges == null ? null : new Summed(start, window(start), ranges);
+    }
+
+    @Override
+    public boolean query(String topic, String sql, AtState atState, Consumer<String> rows, RowPace pace)
+            throws InterruptedException {
+        return new PostgresQuery(requests, topic).run(sql, atState, rows, pace);
     }
 
     private final class Summed implements Ranges {

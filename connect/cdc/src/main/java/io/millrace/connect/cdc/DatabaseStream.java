@@ -216,6 +216,9 @@ final class DatabaseStream implements AutoCloseable {
             if (kind == RecordKind.ROW) {
                 state.lag.onChange(ChangeRecords.timeMillis((Struct) record.value()));
             }
+            if (state.pause != null) {
+                state.pause.before(record, kind, cursor, state);
+            }
             if (cursor.advance(record, kind)) {
                 running.router().endTransaction();
                 state.commit(cursor.offset());

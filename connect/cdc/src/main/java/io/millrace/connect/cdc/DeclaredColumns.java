@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the columns that a table declares with those in the database. */
 final class DeclaredColumns {
@@ -20,6 +22,16 @@ final class DeclaredColumns {
     private DeclaredColumns() {}
 
     static List<Finding> check(TableDefinition declaration, List<SourceTable> tables) {
+        return check(declaration, tables, null);
+    }
+
+    /**
+     * Text may be declared as any type. But when a migration turns a column into text, its old declaration would lose the rows that no longer
+     * fit, so the reader stops with the rows that it has.
+     *
+     * @param copied null if the table has not been copied
+     */
+    static List<Finding> check(TableDefinition declaration, List<SourceTable> tables, @Nullable CopiedSchema copied) {
         boolean checksTypes = declaration.options().keySet().stream().noneMatch(OWN_FORMS.asMatchPredicate());
         List<Finding> findings = new ArrayList<>();
         for (RowType.RowField declared : declaration.physicalType().getFields()) {
@@ -29,7 +41,11 @@ final class DeclaredColumns {
                     findings.add(missing(declared.getName(), table));
                 } else if (column.unreadable() != null) {
                     findings.add(column.unreadable());
-                } else if (checksTypes && !fits(column.kind(), declared.getType())) {
+                } else if (checksTypes
+                        && (!fits(column.kind(), declared.getType())
+                                || (isParsed(column, declared.getType())
+                                        && (column.type().equals("uuid")
+                                                || (copied != null && copied.hasChanged(column.name(), tables)))))) {
                     findings.add(Finding.inDeclaration(
                             "column " + column.name() + " of " + table.name() + " has type " + column.type()
                                     + ", which cannot be read as "
@@ -40,6 +56,11 @@ final class DeclaredColumns {
             }
         }
         return findings;
+    }
+
+    private static boolean isParsed(Column column, LogicalType declared) {
+        return (column.kind() == Kind.TEXT || column.kind() == Kind.OTHER)
+                && declared.isAnyOf(LogicalTypeFamily.NUMERIC, LogicalTypeFamily.DATETIME);
     }
 
     private static Finding missing(String name, SourceTable table) {

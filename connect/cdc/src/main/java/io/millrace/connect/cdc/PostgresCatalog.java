@@ -84,7 +84,7 @@ final class PostgresCatalog implements Catalog {
     }
 
     /** With the same login and TLS settings as Debezium's connections. */
-    private static Connection connect(Map<String, String> config, Map<String, String> more) throws SQLException {
+    static Properties properties(Map<String, String> config) {
         Properties properties = new Properties();
         properties.put("ApplicationName", "Millrace");
         properties.put("loginTimeout", Integer.toString(CatalogConnection.TIMEOUT_MILLIS / 1000));
@@ -95,6 +95,11 @@ final class PostgresCatalog implements Catalog {
                 }
             });
         }
+        return properties;
+    }
+
+    private static Connection connect(Map<String, String> config, Map<String, String> more) throws SQLException {
+        Properties properties = properties(config);
         properties.putAll(more);
         String url = "jdbc:postgresql://%s:%s/%s"
                 .formatted(properties.remove("hostname"), properties.remove("port"), properties.remove("dbname"));

@@ -2,6 +2,7 @@ package io.millrace.connect.cdc;
 
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.connect.feed.ForeignSchema;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,16 +16,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the definitions in a PostgreSQL database. */
 final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
+    private static final Logger LOG = LoggerFactory.getLogger(PostgresSchemaReader.class);
+
     /** The relations {@code c} of the application, in their schemas {@code n}. */
     private static final String RELATIONS = """
             pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace AND n.nspname !~ '^pg_|^information_schema$' AND NOT c.relispartition
               AND c.oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')""";
 
     /** Definitions are printed with the schema of everything that is neither in {@code public} nor in a schema of extensions. */
-    private static final String BEGIN = """
+    static final String BEGIN = """
             BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL jit = off; SET LOCAL IntervalStyle = postgres;
             SELECT set_config('search_path', concat_ws(', ', 'public', string_agg(extnamespace::regnamespace::text, ', ')), true)
             FROM pg_extension WHERE extnamespace <> 'pg_catalog'::regnamespace AND extnamespace NOT IN (SELECT n.oid FROM %s)""".formatted(RELATIONS);
@@ -52,7 +57,7 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
             WHERE c.relkind IN ('r', 'p') AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum""".formatted(RELATIONS);
 
     private static final String VIEWS = """
-            SELECT n.nspname AS schema, c.relname AS name, pg_get_viewdef(c.oid, true) AS query,
+            SELECT n.nspname AS schema, c.relname AS name, pg_get_viewdef(c.oid, true) AS query, c.relkind = 'm' AS is_materialized,
               (SELECT string_agg(DISTINCT d.refobjid::text, chr(1)) FROM pg_rewrite r JOIN pg_depend d ON d.objid = r.oid
                WHERE r.ev_class = c.oid AND r.ev_type = '1' AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_proc'::regclass) AS calls,
               (SELECT string_agg(DISTINCT s.nspname || '.' || u.relname, chr(1))
@@ -70,8 +75,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
               AND p.oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_proc'::regclass AND deptype = 'e')
             ORDER BY 2, 3, 1""";
 
-    /** The driver overrides the session's zone. Unless the database has one of its own, the log's is that of the configuration. */
-    private static final String ZONE = """
+    /** For when {@link SessionZone} cannot log in. The log's zone often is that of the configuration. */
+    private static final String GUESSED_ZONE = """
             SELECT coalesce((SELECT substr(setting, 10) FROM pg_db_role_setting s JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) setting
               WHERE s.setrole = 0 AND d.datname = current_database() AND setting LIKE 'TimeZone=%'), current_setting('log_timezone')) AS zone""";
 
@@ -162,10 +167,25 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                                 view.text("name"),
                                 view.text("query"),
                                 PostgresTables.names(view.text("calls")),
-                                PostgresTables.names(view.text("reads"))))
+                                PostgresTables.names(view.text("reads")),
+                                view.is("is_materialized")))
                         .toList(),
                 functions.stream().map(function -> routine(function, functions)).toList(),
-                connection.only(ZONE).text("zone"));
+                SessionZone.javaName(zone(connection, config)));
+    }
+
+    /** By PostgreSQL's name. */
+    static String zone(CatalogConnection connection, Map<String, String> config) throws SQLException {
+        try {
+            return SessionZone.read(PostgresCatalog.properties(config));
+        } catch (IOException e) {
+            String guess = connection.only(GUESSED_ZONE).text("zone");
+            LOG.warn(
+                    "The time zone of the database's sessions cannot be read, because {}. It is taken to be {}; compare that with SHOW timezone in psql.",
+                    e.getMessage(),
+                    guess);
+            return guess;
+        }
     }
 
     /** PostgreSQL does not record what a quoted body calls, so that goes by name. */

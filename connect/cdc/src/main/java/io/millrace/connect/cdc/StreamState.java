@@ -54,6 +54,11 @@ final class StreamState {
 
     // Run state.
     final ReplicationLag lag = new ReplicationLag();
+
+    /** The last one that a verification has asked for. */
+    @Nullable
+    SnapshotPause pause;
+
     private Tables storedTables;
     private @Nullable Map<String, Object> storedOffset;
     private long positionDueNanos = System.nanoTime();

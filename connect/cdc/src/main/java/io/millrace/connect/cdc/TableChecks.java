@@ -150,8 +150,9 @@ final class TableChecks {
         }
         List<TableReader> served = new ArrayList<>();
         for (TableReader reader : table.readers) {
-            List<Finding> own =
-                    findings.isEmpty() ? DeclaredColumns.check(reader.reader().tableAsRead(), now.tables()) : findings;
+            List<Finding> own = findings.isEmpty()
+                    ? DeclaredColumns.check(reader.reader().tableAsRead(), now.tables(), table.schema)
+                    : findings;
             if (own.isEmpty() && table.gap != null) {
                 own = List.of(missedChanges(table, table.gap));
             }

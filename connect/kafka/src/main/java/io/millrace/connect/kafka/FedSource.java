@@ -248,6 +248,11 @@ final class FedSource implements DecodingSource {
     }
 
     @Override
+    public boolean deletesUndecodableRows() {
+        return isStreamed;
+    }
+
+    @Override
     public boolean holdsVersions() {
         return holdsVersions;
     }

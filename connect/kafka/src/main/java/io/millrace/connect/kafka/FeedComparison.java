@@ -66,6 +66,12 @@ public final class FeedComparison {
         return ofOthers == null ? null : ofOthers.plusEqual(equalRows);
     }
 
+    /** See {@link FeedOrigin#query}. */
+    public boolean query(String sql, FeedOrigin.AtState atState, Consumer<String> rows, RowPace pace)
+            throws InterruptedException {
+        return origin().query(topic, sql, atState, rows, pace);
+    }
+
     private interface RowSource {
         FeedOrigin.@Nullable Window read(BiConsumer<byte[], byte[]> rows) throws InterruptedException;
     }

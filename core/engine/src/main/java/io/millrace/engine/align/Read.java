@@ -72,7 +72,16 @@ public final class Read {
      */
     public boolean awaitAcknowledged(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        BooleanSupplier isIncluded = awaitRunning(deadline) && awaitDatabases(deadline) ? acknowledged(deadline) : null;
+        return awaitRunning(deadline) && awaitDatabases(deadline) && awaitReceived(deadline);
+    }
+
+    /** The same for what the databases' streams have delivered so far. */
+    public boolean awaitReceived(Duration timeout) throws InterruptedException {
+        return awaitReceived(System.nanoTime() + timeout.toNanos());
+    }
+
+    private boolean awaitReceived(long deadline) throws InterruptedException {
+        BooleanSupplier isIncluded = acknowledged(deadline);
         if (isIncluded == null) {
             return false;
         }

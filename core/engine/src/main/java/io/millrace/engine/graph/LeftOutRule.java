@@ -54,6 +54,9 @@ public sealed interface LeftOutRule {
                 rule = ofSink(sink.rows());
             } else if (node instanceof GraphNode.OperatorNode) {
                 rule = ofOperator(node, sound, keys);
+            } else if (node instanceof GraphNode.SourceNode source
+                    && source.source().deletesUndecodableRows()) {
+                rule = byKey(sound.plan().node(node.planNodeId()), keys);
             }
             if (rule != null) {
                 rules.put(node.index(), rule);

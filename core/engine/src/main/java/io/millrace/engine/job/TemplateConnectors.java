@@ -80,6 +80,11 @@ final class TemplateConnectors implements Connectors {
         }
 
         @Override
+        public boolean deletesUndecodableRows() {
+            return sample.deletesUndecodableRows();
+        }
+
+        @Override
         public boolean holdsVersions() {
             return sample.holdsVersions();
         }

@@ -346,6 +346,7 @@ public final class Dataflow implements AutoCloseable {
                 .forEach(each -> openSplit(each.split().source(), each.split().split()));
         List<Input> inputs = new ArrayList<>();
         for (SourceFeeds.TakenBatch each : batches) {
+            instances.countUndecodable(each);
             if (each.batch().rows() != null) {
                 var unused = instances.ofSplit(each.source(), each.batch().split()); // it may get answers below
                 inputs.add(new Input(

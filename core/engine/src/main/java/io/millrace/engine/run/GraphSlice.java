@@ -147,6 +147,10 @@ public final class GraphSlice implements AutoCloseable {
         instances.of(source).forEach(split -> split.advanceWatermark(watermarkMillis));
     }
 
+    void countUndecodable(SourceFeeds.TakenBatch taken) {
+        instances.countUndecodable(taken);
+    }
+
     public void finishSplit(int source, String split) {
         dataflow.finishSplit(source, split);
     }

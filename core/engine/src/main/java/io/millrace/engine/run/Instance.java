@@ -9,6 +9,7 @@ import io.millrace.dataflow.ExternalCalls;
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.Output;
+import io.millrace.dataflow.SourceBatch;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.GraphEdge;
 import io.millrace.engine.graph.GraphNode;
@@ -180,6 +181,12 @@ final class Instance implements OperatorContext, Output {
 
     LeftOutRows leftOut() {
         return leftOut;
+    }
+
+    /** For the instance of a split: counts the rows that these events leave out, or bring back. */
+    void countUndecodable(SourceBatch batch) {
+        leftOut.decoded(batch);
+        runs++;
     }
 
     /** Puts a batch of the epoch's input into the inbox. */
@@ -372,7 +379,9 @@ final class Instance implements OperatorContext, Output {
         current = batch;
         currentSender = sender;
         operator.process(input, batch, this);
-        if (!(operator instanceof OperatorOfSink)) { // which may write its rows later
+        // A sink may write its rows later, and a source counts its events.
+        if (!(operator instanceof OperatorOfSink || operator instanceof OperatorOfSplit)) {
+
             leftOut.processed(batch);
         }
         current = null;

@@ -258,4 +258,10 @@ final class Instances {
         }
         return counters;
     }
+
+    void countUndecodable(SourceFeeds.TakenBatch taken) {
+        if (graph.leftOutRule(taken.source()) != null && taken.batch().hasEvents()) {
+            ofSplit(taken.source(), taken.batch().split()).countUndecodable(taken.batch());
+        }
+    }
 }

@@ -2,21 +2,29 @@ package io.millrace.engine.run;
 
 import io.millrace.data.Batch;
 import io.millrace.data.FailedRow;
+import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.SourceBatch;
 import io.millrace.engine.graph.LeftOutRule;
 import io.millrace.plan.spec.Columns;
+import io.millrace.spill.LengthPrefixed;
 import io.millrace.state.KeyTable;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The rows that one instance leaves out at present because of an error. They are part of its state, and stay in memory. */
 final class LeftOutRows {
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_UNDECODABLE_KEYS = 2;
 
     private final @Nullable LeftOutRule rule;
     private final Runnable onChange;
@@ -28,6 +36,9 @@ final class LeftOutRows {
 
     /** Null unless rows are counted by key, and there are any. */
     private @Nullable KeyTable keys;
+
+    /** Of a source: the keys that cannot be decoded themselves, with one character for each byte. */
+    private final Set<String> undecodableKeys = new TreeSet<>();
 
     /** @param rule null to count nothing */
     LeftOutRows(@Nullable LeftOutRule rule, Runnable onChange) {
@@ -74,10 +85,36 @@ final class LeftOutRows {
         fine.stream().forEach(table::remove);
         failed.clear();
         keys = table.size() == 0 ? null : table;
-        setCount(table.size());
+        setCount((long) table.size() + undecodableKeys.size());
+    }
+
+    /** For a source that {@linkplain io.millrace.dataflow.Source#deletesUndecodableRows deletes} the rows that it cannot decode. */
+    void decoded(SourceBatch batch) {
+        Batch rows = batch.rows();
+        long[] positions = rows == null ? new long[0] : batch.rowPositions();
+        if (rule == null || positions == null) {
+            return;
+        }
+        int before = undecodableKeys.size();
+        for (DeadLetter letter : batch.deadLetters()) {
+            int row = Arrays.binarySearch(positions, letter.offset());
+            byte[] key = letter.key();
+            if (row >= 0) {
+                failed.set(row);
+            } else if (key != null && letter.bytes().length > 0) {
+                undecodableKeys.add(new String(key, StandardCharsets.ISO_8859_1));
+            } else if (key != null) {
+                undecodableKeys.remove(new String(key, StandardCharsets.ISO_8859_1));
+            }
+        }
+        setCount(count + undecodableKeys.size() - before);
+        if (rows != null) {
+            processed(rows);
+        }
     }
 
     void clear() {
+        undecodableKeys.clear();
         failed.clear();
         keys = null;
         setCount(0);
@@ -90,15 +127,18 @@ final class LeftOutRows {
         }
     }
 
-    /** Bytes: version, the {@link #form} (UTF), the count (long), and the keys if the rows are counted by key. Only while there are any. */
+    /** Bytes: version, the {@link #form} (UTF), the count (long), and the keys if the rows are counted by key; in version 2, then the undecodable keys. Only while there are any. */
     byte[] snapshot() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
+            out.writeByte(undecodableKeys.isEmpty() ? VERSION : VERSION_WITH_UNDECODABLE_KEYS);
             out.writeUTF(form());
             out.writeLong(count);
-            if (keys != null) {
-                keys.snapshot(out);
+            if (rule instanceof LeftOutRule.ByKey byKey) {
+                (keys == null ? new KeyTable(byKey.types()) : keys).snapshot(out);
+            }
+            for (String key : undecodableKeys) {
+                LengthPrefixed.write(key.getBytes(StandardCharsets.ISO_8859_1), out);
             }
         }
         return bytes.toByteArray();
@@ -111,14 +151,18 @@ final class LeftOutRows {
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         int version = in.readUnsignedByte();
-        if (version != VERSION) {
-            throw new IOException("left-out rows of version " + version + "; this program reads " + VERSION);
+        if (version != VERSION && version != VERSION_WITH_UNDECODABLE_KEYS) {
+            throw new IOException("left-out rows of version " + version + "; this program reads up to "
+                    + VERSION_WITH_UNDECODABLE_KEYS);
         }
         if (in.readUTF().equals(form())) {
             setCount(in.readLong());
             if (rule instanceof LeftOutRule.ByKey byKey) {
                 keys = new KeyTable(byKey.types());
                 keys.restore(in);
+            }
+            while (version == VERSION_WITH_UNDECODABLE_KEYS && in.available() > 0) {
+                undecodableKeys.add(new String(LengthPrefixed.read(in), StandardCharsets.ISO_8859_1));
             }
         }
     }

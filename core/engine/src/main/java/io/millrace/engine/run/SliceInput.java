@@ -175,6 +175,7 @@ public final class SliceInput implements AutoCloseable {
         }
         Map<Integer, Long> rows = new HashMap<>();
         for (SourceFeeds.TakenBatch each : taken.batches()) {
+            slice.countUndecodable(each);
             Batch batch = each.batch().rows();
             if (batch != null) {
                 slice.add(each.source(), each.batch().split(), batch);

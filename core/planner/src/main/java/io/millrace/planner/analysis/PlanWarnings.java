@@ -109,7 +109,8 @@ public final class PlanWarnings {
                     conditions.contains(expression)
                             ? "Only a comparison such as ts > NOW() - INTERVAL '1' HOUR is maintained, and not before a"
                                     + " window, or a lookup, interval or temporal join: filter in a table that reads this one."
-                            : "Compute the value in the query that reads the table."));
+                            : "Compute the value in the query that reads the table.",
+                    table));
         }
     }
 

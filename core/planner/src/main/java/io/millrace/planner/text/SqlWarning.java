@@ -1,14 +1,25 @@
 package io.millrace.planner.text;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Something in a script that runs, but probably not as its author expects.
  *
  * @param message what is surprising, without a full stop
  * @param hint what to do about it, in whole sentences
+ * @param table the one whose rows it concerns; null if that is not known
  */
-public record SqlWarning(Kind kind, SqlPosition position, String message, String hint) {
+public record SqlWarning(
+        Kind kind,
+        SqlPosition position,
+        String message,
+        String hint,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String table) {
+    public SqlWarning(Kind kind, SqlPosition position, String message, String hint) {
+        this(kind, position, message, hint, null);
+    }
 
     /** What a warning is about. */
     public enum Kind {

@@ -1,5 +1,6 @@
 package io.millrace.app.service;
 
+import io.millrace.app.foreign.ImportedViews;
 import io.millrace.app.pipeline.SinkComparison;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.app.verify.TableCheck;
@@ -41,6 +42,8 @@ final class ProjectChecks {
     /** CDC tables come first, so that the others are compared after their repair; a view follows its inputs. It connects to nothing. */
     List<TableCheck> list(MomentQueries duckDb) {
         Map<String, PlannedScript> shown = factory.graph().shownVersions();
+        ImportedViews imported =
+                new ImportedViews(factory.plans().catalog(), factory.plans().runtime());
         List<TableCheck> checks = new ArrayList<>();
         Set<PlannedTable> copies = new HashSet<>();
         for (PipelineStatus status : statuses.get()) {
@@ -57,7 +60,7 @@ final class ProjectChecks {
             }
             for (PlannedTable sink : script.sinks()) {
                 if (!traits.discardsRows(sink)) {
-                    checks.add(ofWritten(pipeline, script, sink, duckDb));
+                    checks.add(ofWritten(pipeline, script, sink, duckDb, imported));
                 }
             }
         }
@@ -94,7 +97,8 @@ final class ProjectChecks {
                 Set.of());
     }
 
-    private TableCheck ofWritten(String pipeline, PlannedScript script, PlannedTable table, MomentQueries duckDb) {
+    private TableCheck ofWritten(
+            String pipeline, PlannedScript script, PlannedTable table, MomentQueries duckDb, ImportedViews imported) {
         Set<String> upstream = new TreeSet<>();
         Set<String> inputs = new TreeSet<>();
         addInputs(script, upstream, inputs);
@@ -110,9 +114,22 @@ final class ProjectChecks {
             if (status.engine() != PipelineStatus.Engine.NATIVE && !isHosted(pipeline)) {
                 return Finding.unverifiable("its pipeline runs on Flink");
             }
-            Finding found = table.isServed()
+            ImportedViewComparison database = factory.servedTables()
+                    .find(table.name())
+                    .filter(any -> table.isServed())
+                    .map(served -> new ImportedViewComparison(factory, served))
+                    .orElse(null);
+            Finding found = database == null ? null : database.compare(imported, pace);
+            if (found != null) {
+                var unused = requireSteady(pipeline, script);
+                return found;
+            }
+            found = table.isServed()
                     ? compareView(status, script, table, duckDb, pace)
                     : compareSink(pipeline, script, table, pace);
+            if (database != null && database.databaseTable().isPresent()) {
+                found = unlessIncomplete(found, pipeline, upstream);
+            }
             long lateRows = requireSteady(pipeline, script).nodes().stream()
                     .mapToLong(PipelineStatus.Node::lateRows)
                     .sum();
@@ -143,6 +160,19 @@ final class ProjectChecks {
                                 + pipeline + ". Delete extra rows in the database.",
                         null,
                         inputs);
+    }
+
+    /** A view that is computed again lacks the same rows of its database. */
+    private Finding unlessIncomplete(Finding found, String pipeline, Set<String> upstream) {
+        Differences rows = found.rows();
+        String incomplete = statuses.get().stream()
+                .filter(status -> status.name().equals(pipeline) || upstream.contains(status.name()))
+                .filter(status -> status.nodes().stream().anyMatch(node -> node.leftOutRows() > 0))
+                .map(PipelineStatus::name)
+                .collect(Collectors.joining(", "));
+        return rows == null || rows.count() > 0 || incomplete.isEmpty()
+                ? found
+                : Finding.unverifiable("a failure leaves rows out of it; see the dead letters of " + incomplete);
     }
 
     /** Adds the tables that a script reads, directly or not, and the pipelines that write them. */

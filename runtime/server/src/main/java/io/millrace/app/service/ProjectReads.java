@@ -6,7 +6,6 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.engine.align.Read;
 import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
-import io.millrace.planner.text.SqlDialect;
 import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ReadPoints;
@@ -31,7 +30,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -224,21 +222,22 @@ final class ProjectReads implements ReadPoints {
             if (since != null && !stopped.containsKey(pipeline)) {
                 warnings.add(stale(table, pipeline + " has been stalled", since));
             }
-            if (supervisor == null) {
-                Supplier<@Nullable PlannedScript> script =
-                        () -> Optional.ofNullable(elsewhere.hosted().get(pipeline))
-                                .map(RemotePipelines.Hosted::script)
-                                .orElse(null);
-                warnings.addAll(LeftOutWarnings.of(table, pipeline, elsewhere.leftOutRows(pipeline), script, timeline));
-                warnings.addAll(differences(table, elsewhere.caveats(pipeline), script));
-            } else {
-                warnings.addAll(
-                        LeftOutWarnings.of(table, pipeline, supervisor.leftOutRows(), supervisor::script, timeline));
-                warnings.addAll(differences(table, timeline.caveatsOf(pipeline), supervisor::script));
-                if (supervisor.hasFaultyPlan()) {
-                    warnings.add("Table " + table.name() + " may have wrong rows: pipeline " + pipeline
-                            + " runs a faulty plan of an earlier release. See 'millrace status'.");
-                }
+            PlannedScript script = supervisor != null
+                    ? supervisor.runningScript()
+                    : Optional.ofNullable(elsewhere.hosted().get(pipeline))
+                            .map(RemotePipelines.Hosted::script)
+                            .orElse(null);
+            if (script != null) {
+                ResultWarnings results = new ResultWarnings(table, script, timeline);
+                warnings.addAll(results.leftOut(
+                        pipeline, supervisor == null ? elsewhere.leftOutRows(pipeline) : supervisor.leftOutRows()));
+                warnings.addAll(results.differences(
+                        supervisor == null ? elsewhere.caveats(pipeline) : timeline.caveatsOf(pipeline)));
+                warnings.addAll(results.frozenClocks());
+            }
+            if (supervisor != null && supervisor.hasFaultyPlan()) {
+                warnings.add("Table " + table.name() + " may have wrong rows: pipeline " + pipeline
+                        + " runs a faulty plan of an earlier release. See 'millrace status'.");
             }
         }
         return warnings;
@@ -247,19 +246,6 @@ final class ProjectReads implements ReadPoints {
     @Override
     public Optional<String> pendingWriter(TableDescriptor table) {
         return Optional.ofNullable(timeline.writerWithoutPoint(table.topic()));
-    }
-
-    private static List<String> differences(
-            TableDescriptor table, List<String> caveats, Supplier<@Nullable PlannedScript> script) {
-        return caveats.isEmpty() || !promisesPostgres(script.get())
-                ? List.of()
-                : caveats.stream()
-                        .map(caveat -> "Table " + table.name() + " may differ from PostgreSQL's answer: " + caveat)
-                        .toList();
-    }
-
-    private static boolean promisesPostgres(@Nullable PlannedScript script) {
-        return script != null && script.sql().contains(SqlDialect.MARK);
     }
 
     private String whyStopped(String pipeline) {

@@ -240,6 +240,13 @@ final class Supervisor implements AutoCloseable {
         return status.withSourceProblem(fault).with(status.state(), both);
     }
 
+    /** The version whose rows are served; null if none has started. */
+    @Nullable
+    PlannedScript runningScript() {
+        SupervisorState state = driver.view().state();
+        return state.main() != null ? state.main() : state.script();
+    }
+
     /** See {@link PipelineFactory#fault}. */
     boolean hasFaultyPlan() {
         return factory.fault(name) != null;

@@ -106,7 +106,12 @@ public record TableCheck(
         if (rows == null || (rows.count() > 0 && finding.doubt() != null)) {
             return result(Outcome.UNVERIFIABLE, finding.doubt(), rows);
         } else if (rows.count() > 0) {
-            return result(Outcome.DIFFERENT, advice, rows);
+            return result(
+                    Outcome.DIFFERENT,
+                    finding.method() == Method.DATABASE
+                            ? "The database's own view has other rows. Read the table for its warnings, and compare the time zone in its file, its functions and its collations with the database's."
+                            : advice,
+                    rows);
         }
         return rows.equal() == 0 && rows.skipped() > 0
                 ? result(Outcome.FAILED, "all its rows were written during the comparison", rows)

@@ -39,6 +39,9 @@ public interface VerifyControl {
 
     /** How the rows were computed that a view should have. */
     enum Method {
+        /** By the database that the view was imported from, at one point of its log. */
+        DATABASE,
+
         /** By DuckDB, from the stored rows of its inputs. */
         DUCKDB,
         /** By the engine, from scratch and with this release's plan of the query. */
