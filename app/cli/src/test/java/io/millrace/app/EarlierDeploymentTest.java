@@ -76,6 +76,11 @@ class EarlierDeploymentTest {
                       'properties.bootstrap.servers' = '${BROKER}', 'format' = 'json');
                     INSERT INTO copies SELECT cents FROM sales;
                     """, StandardOpenOption.APPEND);
+            String optimizer = "SET 'millrace.optimizer' = 'flink'";
+            assertThat(CommandRun.of("deploy", file.toString(), "--broker", brokers)
+                            .err())
+                    .contains("the current job keeps running", optimizer);
+            Files.writeString(file, optimizer + ";\n" + Files.readString(file));
             assertThat(succeed("deploy", file.toString(), "--broker", brokers))
                     .contains("till continues with the new SQL");
             assertThat(record().has("engine")).isFalse();
