@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [gate, engine, isolated, connectors, packages, server, extended-engine, extended-connectors, extended-server, cluster, extended-isolated]
+        part: [gate, engine, isolated, connectors, packages, server, extended-engine, extended-connectors, extended-server, cluster, moves, extended-isolated]
     name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
     timeout-minutes: 45

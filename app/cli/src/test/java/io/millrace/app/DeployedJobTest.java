@@ -135,6 +135,7 @@ class DeployedJobTest {
 
     @Test
     @Tag("extended")
+    @Tag("gate")
     void eachWorkerWritesItsPartOfATopicExactlyOnce() throws Exception {
         try (FlinkProcesses flink = FlinkProcesses.start(state);
                 MovingProject project = new MovingProject(folder)) {

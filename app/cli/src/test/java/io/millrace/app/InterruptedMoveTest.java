@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("extended")
 @Tag("cluster")
+@Tag("moves")
 class InterruptedMoveTest {
     private static final List<String> FILES = List.of("books", "copy");
     private static final List<String> STEPS_THERE =

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("programs")
 @Tag("isolated")
+@Tag("gate")
 class JdbcKillTest {
     private static final int KILLS = Integer.getInteger("kills", 1);
     private static final long SEED = Long.getLong("kills.seed", 1);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("extended")
 @Tag("cluster")
+@Tag("moves")
 class RandomMovesTest {
     private static final List<String> PROJECT = List.of();
     private static final List<String> BOOKS = List.of("books");
