@@ -12,4 +12,12 @@ public interface EpochClock {
     default boolean isLoadingTables() {
         return false;
     }
+
+    /**
+     * Whether idle splits hold the watermark back again for a short time, because this epoch may bring the first rows after a pause. Otherwise
+     * the first split to resume would make the rows of all others late.
+     */
+    default boolean wakesIdleSplits() {
+        return false;
+    }
 }

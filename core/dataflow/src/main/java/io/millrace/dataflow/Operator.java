@@ -183,4 +183,9 @@ public interface Operator extends AutoCloseable {
 
     @Override
     default void close() {}
+
+    /** Unlike {@link #isIdle}, this does not change when an epoch {@linkplain EpochClock#wakesIdleSplits wakes} the operator. */
+    default Idleness idleness() {
+        return Idleness.NEVER;
+    }
 }

@@ -250,6 +250,14 @@ public interface Source extends AutoCloseable {
         return Map.of();
     }
 
+    /**
+     * Since when the system that this source copies has had events which its splits lack, as during the copy of a table; Long.MAX_VALUE if it
+     * is not known to have any. From any thread.
+     */
+    default long behindSinceMillis() {
+        return Long.MAX_VALUE;
+    }
+
     /** Events that {@link #lag} leaves out because they cannot be read yet, as behind an open transaction; by split. From any thread. */
     default Map<String, Long> blockedEvents() {
         return Map.of();

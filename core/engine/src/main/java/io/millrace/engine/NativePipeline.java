@@ -5,6 +5,7 @@ import io.millrace.base.Scheduler;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.SourceProblem;
+import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.recovery.StateKeeper;
 import io.millrace.engine.run.ClockAhead;
@@ -13,6 +14,7 @@ import io.millrace.engine.run.Latency;
 import io.millrace.engine.run.PipelineCounters;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.Resumed;
+import io.millrace.engine.run.SplitBacklog;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -227,6 +229,11 @@ public final class NativePipeline implements AutoCloseable {
     /** Since the start; null if nothing was delivered. */
     public @Nullable Latency latency() {
         return loop.latency();
+    }
+
+    /** The input that has arrived and is not committed yet, by split. */
+    public Map<SplitName, SplitBacklog> backlogs() {
+        return loop.backlogs();
     }
 
     public PipelineCounters counters() {

@@ -9,6 +9,9 @@ import java.util.TreeMap;
 
 /** The watermark of a split with {@link Substream}s: the smallest of those that have had a row and are not idle. It never goes back. */
 final class SubstreamWatermarks {
+    /** Stands for the substreams that have been dropped as idle. */
+    private static final int OTHERS = Integer.MIN_VALUE;
+
     private final Map<Integer, Progress> active = new TreeMap<>();
     private int generation;
     private boolean isHeld;
@@ -36,8 +39,14 @@ final class SubstreamWatermarks {
         if (rowWatermarkMillis != Long.MIN_VALUE) {
             Progress progress = active.computeIfAbsent(Substream.id(tag), first -> new Progress());
             progress.watermarkMillis = Math.max(progress.watermarkMillis, rowWatermarkMillis);
-            progress.lastRowMillis = nowMillis;
+            progress.lastRowMillis = Math.max(progress.lastRowMillis, nowMillis);
         }
+    }
+
+    /** Holds the watermark as if the idle substreams had had a row at this time. The active ones stay so for that much longer. */
+    void awaitOthers(long rowMillis, long graceMillis) {
+        active.values().forEach(progress -> progress.lastRowMillis += graceMillis);
+        active.computeIfAbsent(OTHERS, first -> new Progress()).lastRowMillis = rowMillis;
     }
 
     /** Called after the rows of an epoch. */

@@ -6,6 +6,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.LongColumn;
 import io.millrace.data.MillraceException;
 import io.millrace.data.ObjectColumn;
+import io.millrace.dataflow.Idleness;
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
@@ -56,6 +57,9 @@ public final class WatermarkAssignerOperator implements Operator {
     private static final int VERSION_WITHOUT_FIRST_ROW = 1;
     private static final long NOT_STARTED = Long.MIN_VALUE;
 
+    /** How long idle splits have to follow the first one that resumes, unless the idle timeout is shorter. */
+    private static final long WAKE_MILLIS = 1_000;
+
     private static final long MIN_TIME_MILLIS =
             Instant.parse("0000-01-01T00:00:00Z").toEpochMilli();
     private static final long MAX_TIME_MILLIS =
@@ -95,6 +99,9 @@ public final class WatermarkAssignerOperator implements Operator {
     private long activeSinceMillis = NOT_STARTED;
     private boolean idle;
     private boolean rowsInEpoch;
+
+    /** Whether it was idle, and has had no row since. No result depends on that, so it is not stored. */
+    private boolean isQuiet;
 
     /** Null until a row has come with a tag. Then it has the output's watermark. */
     private @Nullable SubstreamWatermarks substreams;
@@ -417,7 +424,14 @@ public final class WatermarkAssignerOperator implements Operator {
 
     @Override
     public void advanceTime(long inputWatermarkMillis, Output output) {
+        boolean wakes =
+                context != null && idleTimeoutMillis > 0 && context.clock().wakesIdleSplits();
+        long graceMillis = wakes ? Math.min(WAKE_MILLIS, idleTimeoutMillis) : 0;
         if (substreams != null) {
+            if (wakes && rowsInEpoch) {
+                substreams.awaitOthers(
+                        evaluation.processingTimeMillis() + graceMillis - idleTimeoutMillis, graceMillis);
+            }
             if (idleTimeoutMillis > 0) {
                 substreams.dropIdle(evaluation.processingTimeMillis() - idleTimeoutMillis);
             }
@@ -428,7 +442,13 @@ public final class WatermarkAssignerOperator implements Operator {
         }
         long now = context.clock().processingTimeMillis();
         if (rowsInEpoch || activeSinceMillis == NOT_STARTED || inputWatermarkMillis == Long.MAX_VALUE) {
-            activeSinceMillis = now;
+            // It has to outlast those that do not follow, since no watermark moves while all are idle.
+            activeSinceMillis = Math.max(activeSinceMillis, now + graceMillis);
+            idle = false;
+            isQuiet = false;
+        } else if (wakes) {
+            isQuiet |= idle;
+            activeSinceMillis = Math.max(activeSinceMillis, now + graceMillis - idleTimeoutMillis);
             idle = false;
         } else if (now - activeSinceMillis >= idleTimeoutMillis) {
             idle = true;
@@ -456,6 +476,11 @@ public final class WatermarkAssignerOperator implements Operator {
     @Override
     public boolean isIdle() {
         return idle;
+    }
+
+    @Override
+    public Idleness idleness() {
+        return idleTimeoutMillis <= 0 ? Idleness.NEVER : (idle || isQuiet) ? Idleness.IDLE : Idleness.ACTIVE;
     }
 
     @Override

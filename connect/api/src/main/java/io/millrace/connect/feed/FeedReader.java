@@ -33,4 +33,7 @@ public interface FeedReader {
 
     /** Marks the pipeline as unhealthy, because its rows may be wrong, and lets it run; null clears the mark. */
     void warn(@Nullable MillraceException reason);
+
+    /** Says for how long the source has had events that the topic lacks; 0 if it has none. */
+    default void reportLag(long millis) {}
 }

@@ -341,6 +341,7 @@ final class DatabaseStream implements AutoCloseable {
             reader.reader()
                     .reportProgress(
                             progress == null ? null : "Table " + reader.table().name() + " " + progress + ".");
+            reader.reader().reportLag(state.lag.millis());
             if (hasConnected && table.isStreamed && table.phase() == Phase.CURRENT && !table.isPartial) {
                 reader.reader().admit();
             }

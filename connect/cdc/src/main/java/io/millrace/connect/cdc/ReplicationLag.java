@@ -25,6 +25,7 @@ final class ReplicationLag {
     private final NavigableMap<Long, Long> unreadSinceMillis = new TreeMap<>();
 
     private long nowMillis;
+    private long measuredMillis;
     private boolean isReadingOld;
     private long firstOldMillis;
     private long lastOldMillis;
@@ -47,9 +48,18 @@ final class ReplicationLag {
 
     /** The log ends at one position, and has been read up to another. */
     void onPositions(long end, long read) {
+        measuredMillis = nowMillis;
         unreadSinceMillis.putIfAbsent(end, nowMillis);
         unreadSinceMillis.headMap(read, true).clear();
         unreadSinceMillis.tailMap(end, false).clear(); // the log was reset
+    }
+
+    /** For how long the log has had changes that were not read, at least; 0 if it has none. */
+    long millis() {
+        long unread = unreadSinceMillis.isEmpty()
+                ? 0
+                : measuredMillis - unreadSinceMillis.firstEntry().getValue();
+        return Math.max(unread, warning() == null ? 0 : maxLagMillis);
     }
 
     /** Null unless the stream is behind. */

@@ -360,6 +360,13 @@ final class FedSource implements DecodingSource {
     }
 
     @Override
+    public synchronized long behindSinceMillis() {
+        return running.keySet().stream()
+                .mapToLong(part -> part.subscription().behindSinceMillis())
+                .reduce(Long.MAX_VALUE, Math::min);
+    }
+
+    @Override
     public synchronized @Nullable String waitingFor() {
         return running.values().stream()
                 .map(RunningFeed::waitingFor)

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 /** One source's share in a {@link RunningFeed}, and how to run the feed with that table's options. Used from any thread. */
 final class FeedSubscription implements FeedReader {
     private static final Logger LOG = LoggerFactory.getLogger(FeedSubscription.class);
+    private static final long LAG_RESOLUTION_MILLIS = 2_000;
 
     private final TableDefinition table;
     private final TableDefinition tableAsRead;
@@ -32,6 +33,7 @@ final class FeedSubscription implements FeedReader {
     private volatile @Nullable SourceProblem progress;
     private volatile @Nullable CopyDelivery copies;
     private volatile List<String> caveats = List.of();
+    private volatile long laggingSinceMillis = Long.MAX_VALUE;
 
     /**
      * How to run the feed.
@@ -97,6 +99,21 @@ final class FeedSubscription implements FeedReader {
         if (tracked != null && isAdmitted()) {
             tracked.onProgress(progress);
         }
+    }
+
+    @Override
+    public void reportLag(long millis) {
+        long since = millis == 0 ? Long.MAX_VALUE : System.currentTimeMillis() - millis;
+        // The lag is measured once a second. Streams would repeat their warning if its time moved back and forth.
+        if (Math.abs(since - laggingSinceMillis) > LAG_RESOLUTION_MILLIS) {
+            laggingSinceMillis = since;
+        }
+    }
+
+    /** See {@link io.millrace.dataflow.Source#behindSinceMillis}. */
+    long behindSinceMillis() {
+        SourceProblem copy = unfinishedCopy();
+        return Math.min(laggingSinceMillis, copy == null ? Long.MAX_VALUE : copy.sinceMillis());
     }
 
     /** Has later copies of the table count as a problem until they are {@linkplain #delivered delivered}. */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param endedSources sources that get no more splits, by their index in the graph
  * @param answers what the outside has answered while it ran
  * @param watermarks those that sources take over from the pipelines that write their tables
+ * @param wakesIdleSplits see {@link io.millrace.dataflow.EpochClock#wakesIdleSplits}
  */
 public record EpochRecord(
         long epoch,
@@ -26,7 +27,8 @@ public record EpochRecord(
         List<SplitName> finished,
         List<Integer> endedSources,
         List<Answers> answers,
-        List<SourceWatermark> watermarks) {
+        List<SourceWatermark> watermarks,
+        boolean wakesIdleSplits) {
     public EpochRecord {
         opened = List.copyOf(opened);
         ranges = List.copyOf(ranges);
@@ -45,13 +47,21 @@ public record EpochRecord(
             List<SplitName> finished,
             List<Integer> endedSources,
             List<Answers> answers) {
-        this(epoch, processingTimeMillis, opened, ranges, finished, endedSources, answers, List.of());
+        this(epoch, processingTimeMillis, opened, ranges, finished, endedSources, answers, List.of(), false);
     }
 
     /** The same epoch when it has run. */
     public EpochRecord with(List<Answers> newAnswers) {
         return new EpochRecord(
-                epoch, processingTimeMillis, opened, ranges, finished, endedSources, newAnswers, watermarks);
+                epoch,
+                processingTimeMillis,
+                opened,
+                ranges,
+                finished,
+                endedSources,
+                newAnswers,
+                watermarks,
+                wakesIdleSplits);
     }
 
     /**

@@ -141,6 +141,7 @@ final class HostedSlice implements AutoCloseable {
         Tick.ForPipeline own = tick.of(pipeline);
         own.endedSources().forEach(slice::finishSource);
         slice.setLoadingTables(own.isLoadingTables());
+        slice.setWakesIdleSplits(own.wakesIdleSplits());
         slice.followExchanges(own.exchangeWatermarks());
         if (input != null) {
             input.holdBack(own.heldSplits(), own.heldSources());
@@ -178,11 +179,16 @@ final class HostedSlice implements AutoCloseable {
             reportedWatermarks.putAll(moved);
         }
         if (input == null) {
-            return new Report.OfPipeline(Set.of(), Set.of(), moved, reportsSplits ? slice.splitCounters() : List.of());
+            return new Report.OfPipeline(
+                    Set.of(), Set.of(), moved, reportsSplits ? slice.splitCounters() : List.of(), slice.idleness());
         }
         Set<Integer> unread = tick.kind() == Tick.Kind.RUN ? input.unreadSources() : ownSources;
         return new Report.OfPipeline(
-                input.openSources(), unread, moved, reportsSplits ? slice.splitCounters() : List.of());
+                input.openSources(),
+                unread,
+                moved,
+                reportsSplits ? slice.splitCounters() : List.of(),
+                slice.idleness());
     }
 
     /** Sends the tail its part of a checkpoint. */

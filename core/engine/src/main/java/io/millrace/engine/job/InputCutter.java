@@ -210,6 +210,13 @@ public final class InputCutter implements AutoCloseable {
                 .toList();
     }
 
+    /** The earliest {@link Source#behindSinceMillis} of a pipeline's sources. */
+    public long behindSinceMillis(String pipeline) {
+        return indexesOf(pipeline)
+                .mapToLong(index -> inputs.get(index).source.behindSinceMillis())
+                .reduce(Long.MAX_VALUE, Math::min);
+    }
+
     private IntStream indexesOf(String pipeline) {
         return IntStream.range(0, inputs.size())
                 .filter(index ->

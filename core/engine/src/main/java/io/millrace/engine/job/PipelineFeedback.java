@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.dataflow.Idleness;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.graph.LoadedTables;
@@ -66,6 +67,7 @@ final class PipelineFeedback {
         Tick.ForPipeline next = new Tick.ForPipeline(
                 ended,
                 isLoading,
+                last.idleness() == Idleness.IDLE, // any epoch may bring the first rows
                 isLoading ? loaded.events() : Set.of(),
                 isLoading || !alignment.isAsked() ? Set.of() : alignment.splitsAhead(last.splits()),
                 Map.copyOf(movedWatermarks));

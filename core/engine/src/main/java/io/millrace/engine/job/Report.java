@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.dataflow.Idleness;
 import io.millrace.engine.run.SplitCounters;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,8 +43,9 @@ record Report(Input input, Map<Integer, OfPipeline> pipelines) {
             Set<Integer> openSources,
             Set<Integer> unreadSources,
             Map<Integer, Long> exchangeWatermarks,
-            List<SplitCounters> splits) {
-        static final OfPipeline NOTHING = new OfPipeline(Set.of(), Set.of(), Map.of(), List.of());
+            List<SplitCounters> splits,
+            Idleness idleness) {
+        static final OfPipeline NOTHING = new OfPipeline(Set.of(), Set.of(), Map.of(), List.of(), Idleness.NEVER);
 
         OfPipeline and(OfPipeline other) {
             Map<Integer, Long> watermarks = new HashMap<>(exchangeWatermarks);
@@ -52,7 +54,8 @@ record Report(Input input, Map<Integer, OfPipeline> pipelines) {
                     union(openSources, other.openSources),
                     union(unreadSources, other.unreadSources),
                     watermarks,
-                    Stream.concat(splits.stream(), other.splits.stream()).toList());
+                    Stream.concat(splits.stream(), other.splits.stream()).toList(),
+                    idleness.and(other.idleness));
         }
 
         private static Set<Integer> union(Set<Integer> one, Set<Integer> other) {

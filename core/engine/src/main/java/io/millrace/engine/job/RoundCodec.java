@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.dataflow.Idleness;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.run.SplitCounters;
 import io.millrace.spill.RecordReader;
@@ -15,12 +16,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The bytes of {@link Tick}s and {@link Report}s. Every task handles both in every round, so only their rare parts are JSON. */
+@SuppressWarnings("EnumOrdinal") // all tasks run the same code
 final class RoundCodec {
     private static final Tick.Kind[] KINDS = Tick.Kind.values();
 
     private RoundCodec() {}
 
-    @SuppressWarnings("EnumOrdinal") // all tasks run the same code
     static byte[] encode(Tick tick) {
         RecordWriter out = new RecordWriter();
         out.writeBytes(tick.conductor().getBytes(StandardCharsets.UTF_8));
@@ -30,6 +31,7 @@ final class RoundCodec {
         writeMap(tick.pipelines(), out, own -> {
             writeSet(own.endedSources(), out);
             out.writeBoolean(own.isLoadingTables());
+            out.writeBoolean(own.wakesIdleSplits());
             writeSet(own.heldSources(), out);
             writeJson(own.heldSplits(), out);
             writeMap(own.exchangeWatermarks(), out, out::writeNumber);
@@ -52,6 +54,7 @@ final class RoundCodec {
                         () -> new Tick.ForPipeline(
                                 readSet(in),
                                 in.readBoolean(),
+                                in.readBoolean(),
                                 readSet(in),
                                 Set.copyOf(readJson(in, SplitName[].class)),
                                 readMap(in, in::readNumber))),
@@ -70,6 +73,7 @@ final class RoundCodec {
             writeSet(own.unreadSources(), out);
             writeMap(own.exchangeWatermarks(), out, out::writeNumber);
             writeJson(own.splits(), out);
+            out.writeCount(own.idleness().ordinal());
         });
         return out.finish();
     }
@@ -84,7 +88,8 @@ final class RoundCodec {
                                 readSet(in),
                                 readSet(in),
                                 readMap(in, in::readNumber),
-                                readJson(in, SplitCounters[].class))));
+                                readJson(in, SplitCounters[].class),
+                                Idleness.values()[(int) in.readCount()])));
     }
 
     private static <T> void writeMap(Map<Integer, T> map, RecordWriter out, Consumer<T> writeValue) {

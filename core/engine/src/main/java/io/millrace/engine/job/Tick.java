@@ -36,10 +36,11 @@ record Tick(
     record ForPipeline(
             Set<Integer> endedSources,
             boolean isLoadingTables,
+            boolean wakesIdleSplits,
             Set<Integer> heldSources,
             Set<SplitName> heldSplits,
             Map<Integer, Long> exchangeWatermarks) {
-        static final ForPipeline NOTHING = new ForPipeline(Set.of(), false, Set.of(), Set.of(), Map.of());
+        static final ForPipeline NOTHING = new ForPipeline(Set.of(), false, false, Set.of(), Set.of(), Map.of());
     }
 
     ForPipeline of(int pipeline) {

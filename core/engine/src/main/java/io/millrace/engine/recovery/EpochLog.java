@@ -35,6 +35,9 @@ final class EpochLog implements AutoCloseable {
     /** An {@link #EPOCH_WITH_WATERMARKS} in which each range is followed by its digest. */
     static final byte EPOCH_WITH_DIGESTS = 5;
 
+    /** A further byte at the end of an epoch of any kind, if it wakes idle splits. */
+    static final byte WAKES_IDLE_SPLITS = 1;
+
     /** In place of the number of events, for a range without a digest. */
     static final int NO_DIGEST = -1;
 
@@ -145,6 +148,9 @@ final class EpochLog implements AutoCloseable {
                 entry.writeUTF(nodes.get(watermark.source()));
                 entry.writeLong(watermark.millis());
             }
+        }
+        if (record.wakesIdleSplits()) {
+            entry.writeByte(WAKES_IDLE_SPLITS);
         }
         write(entry);
         nextEpoch = record.epoch() + 1;

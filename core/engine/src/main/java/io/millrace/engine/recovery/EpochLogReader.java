@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -211,7 +212,16 @@ final class EpochLogReader {
         for (int left = kind != EpochLog.EPOCH ? entry.readInt() : 0; left > 0; left--) {
             watermarks.add(new EpochRecord.SourceWatermark(node(entry.readUTF()), entry.readLong()));
         }
-        return new EpochRecord(epoch, clock, opened, ranges, finished, endedSources, answers, watermarks);
+        return new EpochRecord(
+                epoch,
+                clock,
+                opened,
+                ranges,
+                finished,
+                endedSources,
+                answers,
+                watermarks,
+                Arrays.equals(entry.readRest(), new byte[] {EpochLog.WAKES_IDLE_SPLITS}));
     }
 
     private static @Nullable InputDigest digest(StateInput entry) throws IOException {

@@ -145,7 +145,8 @@ public final class StateCopy {
                 select(epoch.finished(), this::isKept),
                 select(epoch.endedSources(), this::isKept),
                 select(epoch.answers(), answers -> renaming.isUnchanged(answers.node())),
-                select(epoch.watermarks(), watermark -> isKept(watermark.source())));
+                select(epoch.watermarks(), watermark -> isKept(watermark.source())),
+                epoch.wakesIdleSplits());
     }
 
     private Frontier moved(int node, Frontier source) {
@@ -175,7 +176,8 @@ public final class StateCopy {
                 epoch.finished().stream().map(this::moved).toList(),
                 epoch.endedSources(),
                 epoch.answers().stream().map(this::moved).toList(),
-                epoch.watermarks());
+                epoch.watermarks(),
+                epoch.wakesIdleSplits());
     }
 
     private EpochRecord.Answers moved(EpochRecord.Answers answers) {

@@ -107,6 +107,12 @@ public final class Dataflow implements AutoCloseable {
         private long epoch;
         private long processingTimeMillis = Long.MIN_VALUE;
         private boolean isLoadingTables;
+        private boolean wakesIdleSplits;
+
+        @Override
+        public boolean wakesIdleSplits() {
+            return wakesIdleSplits;
+        }
 
         @Override
         public boolean isLoadingTables() {
@@ -272,6 +278,10 @@ public final class Dataflow implements AutoCloseable {
         clock.processingTimeMillis = processingTimeMillis;
     }
 
+    void setWakesIdleSplits(boolean wakes) {
+        clock.wakesIdleSplits = wakes;
+    }
+
     void setLoadingTables(boolean isLoading) {
         clock.isLoadingTables = isLoading;
     }
@@ -362,6 +372,7 @@ public final class Dataflow implements AutoCloseable {
         epoch.finished().forEach(split -> finishSplit(split.source(), split.split()));
         epoch.endedSources().forEach(this::finishSource);
         clock.isLoadingTables = TableLoading.isMarked(epoch);
+        clock.wakesIdleSplits = epoch.wakesIdleSplits();
         parts.giveAnswers(epoch.answers());
         return inputs;
     }

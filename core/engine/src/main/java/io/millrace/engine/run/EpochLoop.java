@@ -7,6 +7,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.epoch.EpochRecord;
+import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.recovery.SnapshotExtent;
 import io.millrace.engine.recovery.StateFolder;
@@ -320,7 +321,8 @@ public final class EpochLoop implements AutoCloseable {
                             List.of(),
                             List.of(),
                             List.of(),
-                            loading.mark(List.of(), false)),
+                            loading.mark(List.of(), false),
+                            false),
                     List.of(),
                     null,
                     rows);
@@ -426,7 +428,8 @@ public final class EpochLoop implements AutoCloseable {
                         taken.finishedSplits(),
                         taken.finishedSources(),
                         List.of(),
-                        loading.mark(step.watermarks(), taken.allFinished() || endsLoading)),
+                        loading.mark(step.watermarks(), taken.allFinished() || endsLoading),
+                        dataflow.instances().endsIdleness(taken.batches())),
                 taken.batches(),
                 step.cut(),
                 List.of());
@@ -588,6 +591,10 @@ public final class EpochLoop implements AutoCloseable {
 
     public PipelineCounters counters() {
         return counters.read(isCatchingUp());
+    }
+
+    public Map<SplitName, SplitBacklog> backlogs() {
+        return counters.backlogs();
     }
 
     private boolean isCatchingUp() {

@@ -3,6 +3,7 @@ package io.millrace.engine.run;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchCodec;
 import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.Idleness;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
@@ -163,6 +164,15 @@ public final class GraphSlice implements AutoCloseable {
     /** See {@link io.millrace.dataflow.EpochClock#isLoadingTables}. */
     public void setLoadingTables(boolean isLoading) {
         dataflow.setLoadingTables(isLoading);
+    }
+
+    /** See {@link io.millrace.dataflow.EpochClock#wakesIdleSplits}. Shards are left out, since their logs do not record it. */
+    public void setWakesIdleSplits(boolean wakes) {
+        dataflow.setWakesIdleSplits(wakes && placement.level() == 0);
+    }
+
+    public Idleness idleness() {
+        return placement.level() == 0 ? instances.idleness() : Idleness.NEVER;
     }
 
     /** The watermarks of the exchanges that lead to this level, by their numbers. */

@@ -6,6 +6,7 @@ import io.millrace.data.FailedRow;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.EpochClock;
 import io.millrace.dataflow.ExternalCalls;
+import io.millrace.dataflow.Idleness;
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.Output;
@@ -225,6 +226,7 @@ final class Instance implements OperatorContext, Output {
 
     private boolean isTimerDue() {
         return nextTimerMillis <= clock.processingTimeMillis()
+                || (clock.wakesIdleSplits() && operator.idleness() != Idleness.NEVER)
                 || (nextTimerMillis == Operator.WHEN_TABLES_ARE_LOADED && !clock.isLoadingTables());
     }
 

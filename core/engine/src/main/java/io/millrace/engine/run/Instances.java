@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.dataflow.Idleness;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphEdge;
@@ -245,15 +246,14 @@ final class Instances {
         for (GraphNode.SourceNode source : graph.sources()) {
             byNode.get(source.index()).forEach((id, instance) -> {
                 long watermark = Watermarks.UNKNOWN;
-                boolean isIdle = false;
+
                 for (SortedMap<InstanceId, Instance> ofNode : byNode) {
                     Instance ofSplit = ofNode.get(id);
                     if (ofSplit != null) {
                         watermark = Math.max(watermark, ofSplit.outputWatermarkMillis());
-                        isIdle |= ofSplit.isIdle();
                     }
                 }
-                counters.add(new SplitCounters(source.index(), id.split(), instance.rowsOut(), watermark, isIdle));
+                counters.add(new SplitCounters(source.index(), id.split(), instance.rowsOut(), watermark, isIdle(id)));
             });
         }
         return counters;
@@ -263,5 +263,36 @@ final class Instances {
         if (graph.leftOutRule(taken.source()) != null && taken.batch().hasEvents()) {
             ofSplit(taken.source(), taken.batch().split()).countUndecodable(taken.batch());
         }
+    }
+
+    /** Whether some of these rows are from a source all of whose splits are idle. */
+    boolean endsIdleness(List<SourceFeeds.TakenBatch> batches) {
+        return batches.stream()
+                .filter(each -> each.batch().rows() != null)
+                .mapToInt(SourceFeeds.TakenBatch::source)
+                .distinct()
+                .anyMatch(source -> !byNode.get(source).isEmpty()
+                        && byNode.get(source).keySet().stream().allMatch(this::isIdle));
+    }
+
+    private boolean isIdle(InstanceId split) {
+        for (SortedMap<InstanceId, Instance> ofNode : byNode) {
+            Instance instance = ofNode.get(split);
+            if (instance != null && instance.isIdle()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether any split can become idle, and whether one of those has had a row within its timeout. */
+    Idleness idleness() {
+        Idleness all = Idleness.NEVER;
+        for (SortedMap<InstanceId, Instance> ofNode : byNode) {
+            for (Instance instance : ofNode.values()) {
+                all = all.and(instance.operator().idleness());
+            }
+        }
+        return all;
     }
 }

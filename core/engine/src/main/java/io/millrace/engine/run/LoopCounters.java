@@ -84,4 +84,26 @@ final class LoopCounters {
                 lag,
                 committer.latencies().recent());
     }
+
+    /** Of the splits with events that are unread, queued, being computed or being delivered. */
+    Map<SplitName, SplitBacklog> backlogs() {
+        Map<SplitName, SplitBacklog> backlogs = new HashMap<>();
+        for (GraphNode.SourceNode node : graph.sources()) {
+            // In the order in which events pass through, so that none is missed.
+            Map<String, Long> unread = node.source().lag();
+            Map<String, Long> queued = feeds.queuedRows(node.index());
+            Map<String, Long> taken = feeds.positions(node.index());
+            Map<SplitName, Long> starts = undelivered.starts();
+            feeds.queueEnds(node.index()).forEach((split, end) -> {
+                SplitName name = new SplitName(node.index(), split);
+                long lag = unread.getOrDefault(split, 0L);
+                if (lag > 0 || queued.getOrDefault(split, 0L) > 0 || starts.containsKey(name)) {
+                    backlogs.put(
+                            name,
+                            new SplitBacklog(starts.getOrDefault(name, taken.getOrDefault(split, 0L)), end + lag));
+                }
+            });
+        }
+        return backlogs;
+    }
 }

@@ -2,7 +2,9 @@ package io.millrace.engine.run;
 
 import io.millrace.engine.epoch.SplitName;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -10,14 +12,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class UndeliveredRows {
     private final Queue<List<Taken>> epochs = new ConcurrentLinkedQueue<>();
 
-    private record Taken(int source, String split, int rows) {}
+    private record Taken(int source, String split, int rows, long from) {}
 
     /** @return to be run when the epoch has arrived; epochs arrive in order */
     Runnable add(List<SourceFeeds.TakenBatch> batches) {
         List<Taken> taken = new ArrayList<>(batches.size());
         for (SourceFeeds.TakenBatch each : batches) {
-            taken.add(
-                    new Taken(each.source(), each.batch().split(), each.batch().rowCount()));
+            taken.add(new Taken(
+                    each.source(),
+                    each.batch().split(),
+                    each.batch().rowCount(),
+                    each.batch().from()));
         }
         epochs.add(taken);
         return epochs::remove;
@@ -32,5 +37,15 @@ final class UndeliveredRows {
                                 && taken.split().equals(split.split()))
                         .mapToLong(Taken::rows)
                         .sum();
+    }
+
+    /** By split, the position of the first batch with such rows. */
+    Map<SplitName, Long> starts() {
+        Map<SplitName, Long> starts = new HashMap<>();
+        epochs.stream()
+                .flatMap(List::stream)
+                .filter(taken -> taken.rows() > 0)
+                .forEach(taken -> starts.putIfAbsent(new SplitName(taken.source(), taken.split()), taken.from()));
+        return starts;
     }
 }

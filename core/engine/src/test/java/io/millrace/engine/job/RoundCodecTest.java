@@ -2,6 +2,7 @@ package io.millrace.engine.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.dataflow.Idleness;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.run.SplitCounters;
 import java.nio.ByteBuffer;
@@ -15,8 +16,8 @@ class RoundCodecTest {
 
     @Test
     void keepsEveryPartOfATick() {
-        Tick.ForPipeline own =
-                new Tick.ForPipeline(Set.of(1), true, Set.of(2, 200), Set.of(new SplitName(2, "ü-0")), WATERMARKS);
+        Tick.ForPipeline own = new Tick.ForPipeline(
+                Set.of(1), true, false, Set.of(2, 200), Set.of(new SplitName(2, "ü-0")), WATERMARKS);
         Tick tick = new Tick(
                 "c",
                 Tick.Kind.EXPORT,
@@ -32,8 +33,8 @@ class RoundCodecTest {
 
     @Test
     void keepsEveryPartOfAReport() {
-        Report.OfPipeline own =
-                new Report.OfPipeline(Set.of(1), Set.of(2), WATERMARKS, List.of(new SplitCounters(1, "a", 2, 3, true)));
+        Report.OfPipeline own = new Report.OfPipeline(
+                Set.of(1), Set.of(2), WATERMARKS, List.of(new SplitCounters(1, "a", 2, 3, true)), Idleness.IDLE);
         for (int flag = 0; flag < 3; flag++) {
             Report report =
                     new Report(new Report.Input(flag == 0, flag == 1, flag == 2, Long.MAX_VALUE), Map.of(5, own));

@@ -67,13 +67,34 @@ class EpochLogTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                List.of(new EpochRecord.SourceWatermark(1, 77)));
+                List.of(new EpochRecord.SourceWatermark(1, 77)),
+                false);
         try (EpochLog log = new EpochLog(folder, NODES, 1)) {
             log.append(record);
         }
         assertThat(HexFormat.of().formatHex(Files.readAllBytes(folder.path(StateFolder.epochs(1)))))
                 .isEqualTo("4d5245504f4300010000003fc601d43c04000000000000000100000000000003e80000000000000000"
                         + "00000000000000000000000000000001000c536f75726365207261746573000000000000004d");
+        assertThat(EpochLogReader.read(folder, NODES, 1).epochs()).containsExactly(record);
+    }
+
+    @Test
+    void anEpochThatWakesIdleSplitsEndsWithOneMoreByte() throws IOException {
+        EpochRecord record = new EpochRecord(
+                1,
+                1_000,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(new EpochRecord.SourceWatermark(1, 77)),
+                true);
+        try (EpochLog log = new EpochLog(folder, NODES, 1)) {
+            log.append(record);
+        }
+
+        assertThat(Files.readAllBytes(folder.path(StateFolder.epochs(1)))).endsWith(77, 1);
         assertThat(EpochLogReader.read(folder, NODES, 1).epochs()).containsExactly(record);
     }
 

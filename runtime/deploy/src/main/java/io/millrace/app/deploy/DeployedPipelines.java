@@ -12,6 +12,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.flink.cluster.JobView;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.nio.file.Path;
@@ -144,9 +145,9 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     @Override
-    public @Nullable Long stalledSinceMillis(String pipeline) {
+    public Freshness freshness(String pipeline) {
         JobLink link = linksByPipeline.get(pipeline);
-        return link == null ? null : link.stalledSinceMillis();
+        return link == null ? Freshness.CURRENT : link.freshness(pipeline);
     }
 
     @Override

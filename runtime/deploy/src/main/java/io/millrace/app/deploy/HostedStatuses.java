@@ -2,31 +2,43 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
+import io.millrace.app.pipeline.InputAge;
 import io.millrace.app.pipeline.JobPipelineView;
 import io.millrace.dataflow.SourceProblem;
+import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.job.JobPlan;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.engine.job.PipelineProgress;
+import io.millrace.engine.run.SplitBacklog;
+import io.millrace.engine.run.SplitCounters;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The statuses of the pipelines in a job of the native engine. Immutable. */
+/** The statuses of the pipelines in a job of the native engine. Thread-safe. */
 final class HostedStatuses {
     /** A job counts as stalled when it has delivered nothing for three intervals between checkpoints, and at least this long. */
     private static final long MIN_STALL_MILLIS = 30_000;
 
     private final JobSpec spec;
     private final JobPlan plan;
+    private final Map<String, InputAge> ages = new ConcurrentHashMap<>();
     private final List<JobPipelineView> views = new ArrayList<>();
 
     /** What the server knows about the input that it provides. */
-    record Input(@Nullable String waitingFor, Map<Integer, List<SourceProblem>> problems) {
-        static final Input NOTHING = new Input(null, Map.of());
+    record Input(
+            @Nullable String waitingFor,
+            Map<Integer, List<SourceProblem>> problems,
+            ToLongFunction<String> behindSinceMillis) {
+        static final Input NOTHING = new Input(null, Map.of(), pipeline -> Long.MAX_VALUE);
     }
 
     HostedStatuses(JobSpec spec, ClassLoader userClasses) {
@@ -62,6 +74,28 @@ final class HostedStatuses {
                 : point.clockMillis();
     }
 
+    /** A job reports its lag at checkpoints, in events. */
+    Freshness freshness(String pipeline, @Nullable JobStatus status, Input input) {
+        Map<SplitName, SplitBacklog> backlogs = new HashMap<>();
+        for (PipelineProgress.Split split : status == null
+                ? List.<PipelineProgress.Split>of()
+                : status.pipelines()
+                        .getOrDefault(pipeline, PipelineProgress.NOTHING)
+                        .splits()) {
+            SplitCounters read = split.counters();
+            backlogs.put(
+                    new SplitName(read.source(), read.split()),
+                    new SplitBacklog(read.rows(), read.rows() + Objects.requireNonNullElse(split.lag(), 0L)));
+        }
+        long now = System.currentTimeMillis();
+        long oldest = ages.computeIfAbsent(pipeline, first -> new InputAge()).observe(backlogs, now);
+        return Freshness.of(
+                Math.min(oldest, input.behindSinceMillis().applyAsLong(pipeline)),
+                stalledSinceMillis(spec, status, now),
+                stallMillis(spec),
+                now);
+    }
+
     /** @param ofCluster the status of the whole job */
     List<PipelineStatus> of(PipelineStatus ofCluster, @Nullable JobStatus status, Input input) {
         JobStatus.Point point = status == null ? null : status.point();
@@ -69,8 +103,7 @@ final class HostedStatuses {
         if (job.state() == PipelineStatus.State.RUNNING) {
             job = point == null
                     ? job.with(PipelineStatus.State.STARTING, null)
-                    : job.catchingUp(job.isCatchingUp() || !point.hasCaughtUp())
-                            .withProgress(false, stalledSinceMillis(spec, status, System.currentTimeMillis()));
+                    : job.catchingUp(job.isCatchingUp() || !point.hasCaughtUp());
         }
         List<PipelineStatus> statuses = new ArrayList<>();
         for (int index = 0; index < plan.size(); index++) {
@@ -90,7 +123,14 @@ final class HostedStatuses {
                             .sum();
             String note = job.note() + (waitingFor == null ? "" : " Waiting for " + waitingFor + ".");
             statuses.add(views.get(index)
-                    .status(job, note, progress, refused, input.problems().getOrDefault(index, List.of())));
+                    .status(
+                            job.state() == PipelineStatus.State.RUNNING
+                                    ? job.withProgress(false, freshness(name, status, input))
+                                    : job,
+                            note,
+                            progress,
+                            refused,
+                            input.problems().getOrDefault(index, List.of())));
         }
         return statuses;
     }

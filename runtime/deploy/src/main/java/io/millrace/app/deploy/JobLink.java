@@ -18,6 +18,7 @@ import io.millrace.engine.job.JobStatus;
 import io.millrace.engine.job.PipelineProgress;
 import io.millrace.engine.run.Alignment;
 import io.millrace.engine.run.TableCalls;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -122,9 +123,9 @@ final class JobLink implements AutoCloseable {
         return own == null ? List.of() : own.caveats(pipeline);
     }
 
-    @Nullable
-    Long stalledSinceMillis() {
-        return HostedStatuses.stalledSinceMillis(spec, status, System.currentTimeMillis());
+    Freshness freshness(String pipeline) {
+        HostedStatuses known = statuses;
+        return known == null ? Freshness.CURRENT : known.freshness(pipeline, status, input);
     }
 
     private void run() {
@@ -176,7 +177,8 @@ final class JobLink implements AutoCloseable {
                     null,
                     IntStream.range(0, spec.pipelines().size())
                             .boxed()
-                            .collect(Collectors.toMap(index -> index, index -> List.of(problem))));
+                            .collect(Collectors.toMap(index -> index, index -> List.of(problem))),
+                    pipeline -> Long.MAX_VALUE);
             closeCutter();
             return false;
         }
@@ -210,7 +212,8 @@ final class JobLink implements AutoCloseable {
         }
         input = new HostedStatuses.Input(
                 own.waitingFor(),
-                IntStream.range(0, plan.size()).boxed().collect(Collectors.toMap(index -> index, own::problems)));
+                IntStream.range(0, plan.size()).boxed().collect(Collectors.toMap(index -> index, own::problems)),
+                own::behindSinceMillis);
     }
 
     private boolean canRead(String topic, Object schema) {

@@ -79,7 +79,7 @@ public final class JobPipelineView {
                 job.restarts(),
                 null,
                 job.isCatchingUp() || lags.values().stream().anyMatch(lag -> lag > 0),
-                job.stalledSinceMillis(),
+                job.freshness(),
                 null);
         return SourceProblems.addTo(status, Stream.concat(problems.stream(), Stream.ofNullable(progress.problem())));
     }

@@ -4,11 +4,13 @@ import io.millrace.app.flink.FlinkLetters;
 import io.millrace.app.flink.FlinkPlan;
 import io.millrace.data.Secrets;
 import io.millrace.dataflow.DeadLetters;
+import io.millrace.engine.run.SplitBacklog;
 import io.millrace.flink.FlinkRun;
 import io.millrace.flink.InputCommit;
 import io.millrace.flink.JobGauges;
 import io.millrace.flink.OperatorRecords;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ final class MiniClusterRun implements RunningPipeline {
     private final long startedMillis = System.currentTimeMillis();
     private final long startedCpuMillis = ProcessCpu.millis();
     private final StallDetector stalls = new StallDetector();
+    private final InputAge inputAge = new InputAge();
     private final StallDetector checkpointStalls = new StallDetector();
     private volatile boolean hasCaughtUp;
     private long endedMillis;
@@ -131,12 +134,12 @@ final class MiniClusterRun implements RunningPipeline {
         if (!isBehind && !pending.isEmpty()) {
             hasCaughtUp = true;
         }
-        Long stalledSinceMillis = stalledSinceMillis();
+        Freshness freshness = freshness();
         return new PipelineStatus(
                         name,
                         PipelineStatus.Engine.FLINK,
                         state(),
-                        stalledSinceMillis == null ? "Runs on Flink: " + reason : "Waiting for " + awaited() + ".",
+                        !freshness.isStalled() ? "Runs on Flink: " + reason : "Waiting for " + awaited() + ".",
                         System.currentTimeMillis() - startedMillis,
                         nodes,
                         List.of(),
@@ -150,11 +153,30 @@ final class MiniClusterRun implements RunningPipeline {
                         letters.count(),
                         alerts)
                 .catchingUp(isBehind && !hasCaughtUp)
-                .withProgress(isBehind || stalledSinceMillis != null, stalledSinceMillis);
+                .withProgress(isBehind || freshness.isStalled(), freshness);
     }
 
+    /** Flink reports only the totals of a source. */
     @Override
-    public @Nullable Long stalledSinceMillis() {
+    public Freshness freshness() {
+        long pending = run.gauges().pendingEvents().values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
+        long read = pending == 0
+                ? 0
+                : run.operators().stream()
+                        .filter(OperatorRecords::isSource)
+                        .mapToLong(OperatorRecords::recordsOut)
+                        .sum();
+        long now = System.currentTimeMillis();
+        return Freshness.of(
+                inputAge.observe(Map.of(name, new SplitBacklog(read, read + pending)), now),
+                stalledSinceMillis(),
+                Freshness.TOLERANCE_MILLIS,
+                now);
+    }
+
+    private @Nullable Long stalledSinceMillis() {
         JobGauges gauges = run.gauges();
         long now = System.currentTimeMillis();
         long checkpoints = gauges.completedCheckpoints();

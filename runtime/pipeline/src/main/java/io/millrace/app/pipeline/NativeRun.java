@@ -12,6 +12,7 @@ import io.millrace.engine.run.NodeCounters;
 import io.millrace.engine.run.PipelineCounters;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.Resumed;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.time.Duration;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A pipeline on the native engine. */
 final class NativeRun implements RunningPipeline {
+    private static final long OBSERVATION_MILLIS = 250;
     private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(20);
 
     private final String name;
@@ -34,6 +36,13 @@ final class NativeRun implements RunningPipeline {
     private final long startedMillis = System.currentTimeMillis();
     private final long startedCpuMillis = ProcessCpu.millis();
     private final StallDetector stalls = new StallDetector();
+    private final InputAge inputAge = new InputAge();
+    private final long toleranceMillis;
+
+    /** Long.MAX_VALUE if its results lacked no input when it was last observed. */
+    private volatile long oldestInputMillis = Long.MAX_VALUE;
+
+    private volatile long observedMillis;
     private volatile long endedMillis;
     private volatile long endedCpuMillis;
 
@@ -42,6 +51,7 @@ final class NativeRun implements RunningPipeline {
         this.name = name;
         this.isWarmUp = settings.state() != null && settings.state().isWarmUp();
         this.graph = graph;
+        this.toleranceMillis = Freshness.TOLERANCE_MILLIS + settings.miniBatch().latencyMillis();
         this.view = view;
         this.alertTables = alertTables;
         this.deadLetters = settings.deadLetters();
@@ -97,12 +107,12 @@ final class NativeRun implements RunningPipeline {
         PipelineCounters counters = pipeline.counters();
         long alerts = view.alerts(counters.nodes(), alertTables);
         Latency recent = counters.recentLatency();
-        Long stalledSinceMillis = stalledSinceMillis();
+        Freshness freshness = freshness();
         PipelineStatus status = new PipelineStatus(
                         name,
                         PipelineStatus.Engine.NATIVE,
                         state(),
-                        note(stalledSinceMillis != null),
+                        note(freshness.isStalled()),
                         System.currentTimeMillis() - startedMillis,
                         view.nodes(counters.nodes(), leftOutRows()),
                         view.edges(counters.nodes()),
@@ -115,7 +125,7 @@ final class NativeRun implements RunningPipeline {
                         counters.deadLetters(),
                         alerts)
                 .catchingUp(counters.isCatchingUp())
-                .withProgress(hasWorkLeft(counters), stalledSinceMillis);
+                .withProgress(hasWorkLeft(counters), freshness);
         ClockAhead ahead = pipeline.clockAhead();
         if (ahead != null) {
             status = status.withSourceProblem(
@@ -132,8 +142,23 @@ final class NativeRun implements RunningPipeline {
         return keeper == null ? status : status.lasting(pipeline.lastEpochCommitted(), snapshot(keeper.last()));
     }
 
+    /** Every read asks, so a recent observation serves unless it says that the results are stale. */
     @Override
-    public @Nullable Long stalledSinceMillis() {
+    public Freshness freshness() {
+        if (state() != PipelineStatus.State.RUNNING) {
+            return Freshness.CURRENT;
+        }
+        long now = System.currentTimeMillis();
+        if (Math.abs(now - observedMillis) >= OBSERVATION_MILLIS || now - oldestInputMillis >= toleranceMillis) {
+            oldestInputMillis = graph.sources().stream()
+                    .mapToLong(node -> node.source().behindSinceMillis())
+                    .reduce(inputAge.observe(pipeline.backlogs(), now), Math::min);
+            observedMillis = now;
+        }
+        return Freshness.of(oldestInputMillis, stalledSinceMillis(), toleranceMillis, now);
+    }
+
+    private @Nullable Long stalledSinceMillis() {
         if (state() != PipelineStatus.State.RUNNING) {
             return null;
         }

@@ -1,6 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.engine.run.Resumed;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -10,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 public interface RunningPipeline extends AutoCloseable {
     PipelineStatus status();
 
-    /** Since when it has been unable to bring its results up to date; null if it is able to. Cheaper than {@link #status}. */
-    default @Nullable Long stalledSinceMillis() {
-        return null;
+    /** Cheaper than {@link #status}. */
+    default Freshness freshness() {
+        return Freshness.CURRENT;
     }
 
     /** By table, how many rows an error leaves out of it at present; only tables that have such rows. Cheaper than {@link #status}. */

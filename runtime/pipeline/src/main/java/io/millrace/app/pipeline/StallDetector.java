@@ -1,11 +1,12 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.serve.pipeline.Freshness;
 import org.jspecify.annotations.Nullable;
 
 /** Decides from repeated observations since when a running pipeline has been unable to bring its results up to date. Thread-safe. */
 final class StallDetector {
     /** Longer than a leader election or a reconnect takes. */
-    static final long GRACE_MILLIS = 10_000;
+    static final long GRACE_MILLIS = Freshness.TOLERANCE_MILLIS;
 
     private static final long NEVER = Long.MAX_VALUE;
 

@@ -1,6 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.engine.run.Resumed;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -44,8 +45,8 @@ public final class WarmingRun implements RunningPipeline {
     }
 
     @Override
-    public @Nullable Long stalledSinceMillis() {
-        return run.stalledSinceMillis();
+    public Freshness freshness() {
+        return run.freshness();
     }
 
     @Override

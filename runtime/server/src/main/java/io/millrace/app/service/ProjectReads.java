@@ -6,6 +6,7 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.engine.align.Read;
 import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ReadPoints;
@@ -218,9 +219,15 @@ final class ProjectReads implements ReadPoints {
         stopped.forEach((pipeline, since) -> warnings.add(stale(table, pipeline + whyStopped(pipeline), since)));
         for (String pipeline : new TreeSet<>(timeline.pipelinesBehind(table.topic()))) {
             Supervisor supervisor = supervisors.apply(pipeline);
-            Long since = supervisor == null ? elsewhere.stalledSinceMillis(pipeline) : supervisor.stalledSinceMillis();
-            if (since != null && !stopped.containsKey(pipeline)) {
-                warnings.add(stale(table, pipeline + " has been stalled", since));
+            Freshness freshness = supervisor == null ? elsewhere.freshness(pipeline) : supervisor.freshness();
+            if (freshness.isStale() && !stopped.containsKey(pipeline)) {
+                warnings.add(stale(
+                        table,
+                        pipeline
+                                + (freshness.isStalled()
+                                        ? " has been stalled"
+                                        : " is behind, and lacks input that has arrived"),
+                        freshness.sinceMillis()));
             }
             PlannedScript script = supervisor != null
                     ? supervisor.runningScript()

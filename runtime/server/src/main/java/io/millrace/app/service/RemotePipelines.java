@@ -6,6 +6,7 @@ import io.millrace.engine.job.JobStatus;
 import io.millrace.engine.run.Alignment;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.nio.file.Path;
@@ -78,9 +79,9 @@ public interface RemotePipelines extends AutoCloseable {
     /** Has the jobs that exist now take part in the timeline, and no others. Called again and again, by one thread at a time. */
     default void link(Server server) {}
 
-    /** See {@link io.millrace.app.pipeline.RunningPipeline#stalledSinceMillis}; for a hosted pipeline. */
-    default @Nullable Long stalledSinceMillis(String pipeline) {
-        return null;
+    /** See {@link io.millrace.app.pipeline.RunningPipeline#freshness}; for a hosted pipeline. */
+    default Freshness freshness(String pipeline) {
+        return Freshness.CURRENT;
     }
 
     /** See {@link io.millrace.app.pipeline.RunningPipeline#leftOutRows}; for a hosted pipeline. */

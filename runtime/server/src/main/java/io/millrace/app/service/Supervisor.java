@@ -12,6 +12,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlFile;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.Map;
 import java.util.Objects;
@@ -252,10 +253,9 @@ final class Supervisor implements AutoCloseable {
         return factory.fault(name) != null;
     }
 
-    @Nullable
-    Long stalledSinceMillis() {
+    Freshness freshness() {
         RunningPipeline run = driver.view().main();
-        return run == null ? null : run.stalledSinceMillis();
+        return run == null ? Freshness.CURRENT : run.freshness();
     }
 
     /** See {@link RunningPipeline#leftOutRows}. */

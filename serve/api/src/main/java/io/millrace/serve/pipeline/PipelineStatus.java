@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param restarts how often it was started again after a failure
  * @param next a version of its SQL that is to take over; null if there is none
  * @param hasWorkLeft whether events wait to be read or delivered, or it waits for a system outside
- * @param stalledSinceMillis since when it has been unable to bring its results up to date, although it runs; its note says why
+ * @param freshness how current its results are while it runs
  * @param sourceProblem why its rows, or those of one of its sources, may be stale or wrong although it runs; null if they are not
  */
 public record PipelineStatus(
@@ -47,7 +47,7 @@ public record PipelineStatus(
         long restarts,
         @Nullable Next next,
         boolean hasWorkLeft,
-        @Nullable Long stalledSinceMillis,
+        Freshness freshness,
         @Nullable Problem sourceProblem) {
 
     public PipelineStatus {
@@ -92,7 +92,7 @@ public record PipelineStatus(
                 0,
                 null,
                 false,
-                null,
+                Freshness.CURRENT,
                 null);
     }
 
@@ -114,21 +114,21 @@ public record PipelineStatus(
 
     /** The same pipeline, which has or has not done all that there is to do. */
     public PipelineStatus withWorkLeft(boolean newHasWorkLeft) {
-        return withProgress(newHasWorkLeft, stalledSinceMillis);
+        return withProgress(newHasWorkLeft, freshness);
     }
 
-    /** The same pipeline, with what it has left to do and whether it is stalled. */
-    public PipelineStatus withProgress(boolean newHasWorkLeft, @Nullable Long newStalledSinceMillis) {
-        return withInput(newHasWorkLeft, newStalledSinceMillis, sourceProblem);
+    /** The same pipeline, with what it has left to do and how current it is. */
+    public PipelineStatus withProgress(boolean newHasWorkLeft, Freshness newFreshness) {
+        return withInput(newHasWorkLeft, newFreshness, sourceProblem);
     }
 
     /** The same pipeline, with a source that is not up to date. */
     public PipelineStatus withSourceProblem(Problem newSourceProblem) {
-        return withInput(hasWorkLeft, stalledSinceMillis, newSourceProblem);
+        return withInput(hasWorkLeft, freshness, newSourceProblem);
     }
 
     private PipelineStatus withInput(
-            boolean newHasWorkLeft, @Nullable Long newStalledSinceMillis, @Nullable Problem newSourceProblem) {
+            boolean newHasWorkLeft, Freshness newFreshness, @Nullable Problem newSourceProblem) {
         return new PipelineStatus(
                 name,
                 engine,
@@ -150,7 +150,7 @@ public record PipelineStatus(
                 restarts,
                 next,
                 newHasWorkLeft,
-                newStalledSinceMillis,
+                newFreshness,
                 newSourceProblem);
     }
 
@@ -198,7 +198,7 @@ public record PipelineStatus(
                 newRestarts,
                 newNext,
                 hasWorkLeft,
-                newState == State.RUNNING ? stalledSinceMillis : null,
+                newState == State.RUNNING ? freshness : Freshness.CURRENT,
                 sourceProblem);
     }
 

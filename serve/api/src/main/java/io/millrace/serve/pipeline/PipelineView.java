@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,8 @@ public record PipelineView(
     /**
      * The pipeline's own numbers.
      *
-     * @param isHealthy whether it is as it should be: it runs, has ended or was stopped, can use what it reads, and is not stalled
+     * @param isHealthy whether it is as it should be: it runs, has ended or was stopped, can use what it reads, and is not stale
+     * @param inputAgeMillis see {@link Freshness}
      */
     public record Summary(
             String name,
@@ -58,7 +60,9 @@ public record PipelineView(
             PipelineStatus.@Nullable Snapshot snapshot,
             long restarts,
             PipelineStatus.@Nullable Next next,
-            @Nullable Long stalledSinceMillis) {}
+            @Nullable Long stalledSinceMillis,
+            long inputAgeMillis,
+            @JsonProperty("stale") boolean isStale) {}
 
     /** A node with the rows it puts out a second (a sink: takes in). */
     public record NodeView(
@@ -152,12 +156,18 @@ public record PipelineView(
         String waste = waste(now, rowsIn);
         boolean isUnusable = waste != null;
         PipelineStatus.Problem ofSource = now.state() == PipelineStatus.State.RUNNING ? now.sourceProblem() : null;
+        Freshness freshness = now.freshness();
+        String note = freshness.isStale() && !freshness.isStalled()
+                ? ("Its results lack input that arrived " + freshness.ageMillis() / 1_000 + " seconds ago. "
+                                + Objects.requireNonNullElse(now.note(), ""))
+                        .strip()
+                : now.note();
         Summary summary = new Summary(
                 now.name(),
                 now.engine(),
                 now.state(),
-                now.state().isHealthy() && now.stalledSinceMillis() == null && !isUnusable && ofSource == null,
-                now.state().isHealthy() && isUnusable ? waste : now.note(),
+                now.state().isHealthy() && !freshness.isStale() && !isUnusable && ofSource == null,
+                now.state().isHealthy() && isUnusable ? waste : note,
                 now.uptimeMillis(),
                 rowsIn,
                 rowsOut,
@@ -175,7 +185,9 @@ public record PipelineView(
                 now.snapshot(),
                 now.restarts(),
                 now.next(),
-                now.stalledSinceMillis());
+                freshness.isStalled() ? freshness.sinceMillis() : null,
+                freshness.ageMillis(),
+                freshness.isStale());
         return new PipelineView(
                 summary, nodes, edges, splits, cpu, coverage.of(now), leftOutRows(now), commitPaths(now));
     }

@@ -118,6 +118,11 @@ public final class PrometheusMetrics {
                 "1 while it runs but cannot bring its results up to date",
                 pipeline,
                 summary.stalledSinceMillis() == null ? 0 : 1);
+        gauge(
+                "millrace.pipeline.input.age.seconds",
+                "Age of the oldest input that its results lack",
+                pipeline,
+                summary.inputAgeMillis() / 1e3);
         gauge("millrace.pipeline.uptime.seconds", "Time since start", pipeline, summary.uptimeMillis() / 1e3);
         counter("millrace.pipeline.rows.in", "Rows read from sources", pipeline, summary.rowsIn());
         counter("millrace.pipeline.rows.out", "Rows written by sinks", pipeline, summary.rowsOut());

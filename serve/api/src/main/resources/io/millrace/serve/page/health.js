@@ -48,7 +48,7 @@ function markDownstream(reports) {
 function health(node, pipelines, table) {
   const worst = pipelines.find((pipeline) => !pipeline.healthy && pipeline.state !== "starting");
   if (worst && node.kind === "source") return { tone: "warn", health: `Problem in ${worst.name}` };
-  if (worst) return { tone: "bad", isBehind: true, health: worst.stalledSinceMillis ? "Stalled" : worst.state === "running" || worst.state === "finished" ? "Cannot use its input" : "Failed" };
+  if (worst) return { tone: "bad", isBehind: true, health: worst.stalledSinceMillis ? "Stalled" : worst.stale ? "Behind" : worst.state === "running" || worst.state === "finished" ? "Cannot use its input" : "Failed" };
   const idle = pipelines.find((pipeline) => pipeline.state !== "running" && pipeline.state !== "finished");
   if (idle) return { tone: "warn", isBehind: true, health: idle.state[0].toUpperCase() + idle.state.slice(1) };
   if (node.kind !== "source" && pipelines.some((pipeline) => pipeline.problem)) return { tone: "warn", health: "Runs an older version" };

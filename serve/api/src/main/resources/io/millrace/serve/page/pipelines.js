@@ -76,7 +76,7 @@ function row({ pipeline, folder, outputs, lag, cores, memoryBytes, why }, object
   const { name } = pipeline;
   const [worst] = objectives.filter((one) => one.pipeline === name).sort((one, other) => one.budgetLeft - other.budgetLeft);
   const link = (values, text, className = "row-link") => element("a", { class: className, href: address(values), "data-focus": `${values.view} ${name}` }, text);
-  const word = pipeline.stalledSinceMillis ? "stalled" : pipeline.state === "running" && !pipeline.healthy ? "cannot use its input" : pipeline.state;
+  const word = pipeline.stalledSinceMillis ? "stalled" : pipeline.stale ? "behind" : pipeline.state === "running" && !pipeline.healthy ? "cannot use its input" : pipeline.state;
   const tone = pipeline.state === "starting" ? "warn" : !pipeline.healthy ? "bad" : pipeline.state === "running" ? "good" : "";
   const about = [folder !== TOP && folderTitle(folder), pipeline.state === "running" && `up ${uptime(pipeline.uptimeMillis).split(" ", 2).join(" ")}`].filter(Boolean).map((text) => `${text} · `).join("");
   return [

@@ -67,6 +67,7 @@ function coming({ name, next }) {
 
 function word(pipeline) {
   if (pipeline.stalledSinceMillis) return "is stalled";
+  if (pipeline.stale) return "is behind its input";
   const isUp = pipeline.state === "running" || pipeline.state === "finished";
   return isUp && !pipeline.healthy ? "cannot use its input" : (WORDS[pipeline.state] ?? `is ${pipeline.state}`);
 }
