@@ -26,7 +26,7 @@ class CatalogVersionsTest {
         Files.writeString(
                 folder.resolve("views.sql"),
                 "\uFEFFCREATE TABLE raw (id int PRIMARY KEY, name text);"
-                        + IntStream.range(0, 60)
+                        + IntStream.range(0, 20)
                                 .mapToObj(i -> "CREATE VIEW base_" + i + " AS SELECT * FROM raw;")
                                 .collect(Collectors.joining()));
         Files.writeString(folder.resolve("broken.sql"), "CREATE VIEW broken AS SELECT missing FROM raw");

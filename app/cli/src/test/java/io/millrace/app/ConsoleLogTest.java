@@ -42,6 +42,14 @@ class ConsoleLogTest {
     }
 
     @Test
+    void everyPackageShowsItsWarnings() {
+        Logger logger = configured().getLogger("io.millrace.unlisted.Example");
+
+        assertThat(logger.isWarnEnabled()).isTrue();
+        assertThat(logger.isInfoEnabled()).isFalse();
+    }
+
+    @Test
     void passwordsAreHidden() {
         Logger logger = configured().getLogger("io.millrace.connect");
         ILoggingEvent event =

@@ -356,6 +356,22 @@ class PassThroughOperatorsTest {
                 .verify();
     }
 
+    @Test
+    void anIdleAssignerHoldsTheWatermarkForASecondAfterAnotherSplitResumes() {
+        assigner(5_000)
+                .startAt(0)
+                .rows(row("a", 5L))
+                .processingTime(9_000)
+                .idle(true)
+                .wake()
+                .idle(false)
+                .processingTime(9_999)
+                .idle(false)
+                .processingTime(10_000)
+                .idle(true)
+                .verify();
+    }
+
     private static OperatorHarness constraint(RowType type, String option, String value) {
         var operators = SinkConstraints.operators(type, Configuration.fromMap(Map.of(option, value)), COMPILER);
         return OperatorHarness.of(operators.get(operators.size() - 1), type, type);

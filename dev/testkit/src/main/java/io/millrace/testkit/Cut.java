@@ -17,7 +17,12 @@ record Cut(String name, Mode mode, long seed) {
     }
 
     /** What one epoch does: its batches in order, then time. */
-    record Epoch(List<Chunk> chunks, long[] watermarks, long processingTimeMillis, List<HarnessEvent> expectations) {}
+    record Epoch(
+            List<Chunk> chunks,
+            long[] watermarks,
+            long processingTimeMillis,
+            boolean wakesIdleSplits,
+            List<HarnessEvent> expectations) {}
 
     /** Rows of one batch of one input. */
     record Chunk(int input, List<TestRow> rows) {}
@@ -64,6 +69,8 @@ record Cut(String name, Mode mode, long seed) {
         /** Processing time has moved and no epoch has run at it yet. */
         private boolean timeMoved;
 
+        private boolean wakes;
+
         Cutter(Cut cut, int inputs, long startMillis, boolean keepInputOrder) {
             this.mode = cut.mode;
             this.keepInputOrder = keepInputOrder;
@@ -84,6 +91,11 @@ record Cut(String name, Mode mode, long seed) {
                 takeWatermark(watermark);
             } else if (event instanceof HarnessEvent.ProcessingTime time) {
                 takeProcessingTime(time.millis());
+            } else if (event instanceof HarnessEvent.Wake) {
+                cut();
+                wakes = true;
+                cut();
+                wakes = false;
             } else if (epochs.isEmpty() && pendingRows == 0 && !timeMoved) {
                 throw new IllegalStateException(event + " is expected before anything has happened");
             } else if (mode == Mode.ONE_ROW) {
@@ -149,7 +161,7 @@ record Cut(String name, Mode mode, long seed) {
             }
             pendingRows = 0;
             timeMoved = false;
-            epochs.add(new Epoch(chunks, watermarks.clone(), now, new ArrayList<>()));
+            epochs.add(new Epoch(chunks, watermarks.clone(), now, wakes, new ArrayList<>()));
         }
     }
 }

@@ -11,6 +11,8 @@ sealed interface HarnessEvent {
 
     record ProcessingTime(long millis) implements HarnessEvent {}
 
+    record Wake() implements HarnessEvent {}
+
     /** What came out since the last expectation, when every row is an epoch. */
     record Emits(List<TestRow> rows, boolean anyOrder) implements HarnessEvent {}
 

@@ -5,6 +5,7 @@ import io.millrace.dataflow.EpochClock;
 /** An {@link EpochClock} that stands still until it is set. */
 public final class ManualClock implements EpochClock {
     private long epoch;
+    private boolean wakesIdleSplits;
     private long processingTimeMillis;
 
     public ManualClock(long processingTimeMillis) {
@@ -29,5 +30,14 @@ public final class ManualClock implements EpochClock {
     @Override
     public long processingTimeMillis() {
         return processingTimeMillis;
+    }
+
+    public void setWakesIdleSplits(boolean wakes) {
+        wakesIdleSplits = wakes;
+    }
+
+    @Override
+    public boolean wakesIdleSplits() {
+        return wakesIdleSplits;
     }
 }

@@ -173,6 +173,12 @@ public final class OperatorHarness {
         return this;
     }
 
+    /** An epoch in which another split has the first rows after a pause. */
+    public OperatorHarness wake() {
+        events.add(new HarnessEvent.Wake());
+        return this;
+    }
+
     /** What came out since the last expectation, in the mode of one row an epoch, in this order. */
     public OperatorHarness emits(TestRow... rows) {
         return emits(Arrays.asList(rows), false);

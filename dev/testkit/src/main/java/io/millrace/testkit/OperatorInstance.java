@@ -171,6 +171,7 @@ final class OperatorInstance implements OperatorContext {
     /** Runs an epoch and returns what came out. */
     List<TestRow> run(Cut.Epoch epoch) {
         clock.startEpoch(epoch.processingTimeMillis());
+        clock.setWakesIdleSplits(epoch.wakesIdleSplits());
         random = new SplittableRandom(clock.epoch());
         List<TestRow> emitted = new ArrayList<>();
         Output output = batch -> {

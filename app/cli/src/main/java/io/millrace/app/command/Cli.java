@@ -60,6 +60,7 @@ public final class Cli {
         if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger logger
                 && logger.getLevel() == Level.OFF) {
             logger.setLevel(Level.INFO);
+            logger.getLoggerContext().getLogger("io.millrace").setLevel(Level.INFO);
         }
     }
 }

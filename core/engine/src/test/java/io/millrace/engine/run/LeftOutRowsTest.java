@@ -106,6 +106,16 @@ class LeftOutRowsTest {
     }
 
     @Test
+    void readsAndWritesTheUndecodableKeysOfVersion2() throws IOException {
+        byte[] stored = HexFormat.of().parseHex("020005636f756e740000000000000001000000034e614e");
+        LeftOutRows rows = new LeftOutRows(BY_RETRACTION, () -> {});
+        rows.restore(stored);
+
+        assertThat(rows.count()).isEqualTo(1);
+        assertThat(rows.snapshot()).isEqualTo(stored);
+    }
+
+    @Test
     void readsVersion1() throws IOException {
         LeftOutRows counted = new LeftOutRows(BY_RETRACTION, () -> {});
         counted.restore(HexFormat.of().parseHex("010005636f756e740000000000000003"));

@@ -61,6 +61,16 @@ class PipelineManifestTest {
     }
 
     @Test
+    void readsThePipelinesThatCameWithARemoval() throws IOException {
+        Files.writeString(
+                folder.resolve("manifest.json"),
+                FORMAT_1.replace("\"sinceMillis\"", "\"added\": [\"net\"], \"sinceMillis\""));
+
+        assertThat(new PipelineFolder(folder).manifest().removal())
+                .isEqualTo(new Removal(1772442847000L, true, List.of("net")));
+    }
+
+    @Test
     void readsWhatARollbackHasRejected() throws IOException {
         Files.writeString(folder.resolve("manifest.json"), FORMAT_1.replace("\"format\": 1,", """
                 "format": 1, "rollback": {"inFile": {"plan": "p", "file": "f", "sql": "s"}, "sql": "r", "isOwnEdit": true},"""));
