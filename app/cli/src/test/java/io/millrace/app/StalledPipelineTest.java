@@ -89,7 +89,11 @@ class StalledPipelineTest {
             assertReadersAreWarned(up);
 
             answer.set(200);
-            assertThat(nextWarnings(events)).contains("[]");
+            String warnings = nextWarnings(events);
+            while (warnings.contains("is behind")) { // until the backlog is committed
+                warnings = nextWarnings(events);
+            }
+            assertThat(warnings).contains("[]");
             assertThat(up.get("/api/tables/below?wait=true").path("rows")).hasSize(20);
             RunningFolder.until(
                     "it is healthy",

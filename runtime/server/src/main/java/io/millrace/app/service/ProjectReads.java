@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -217,17 +217,17 @@ final class ProjectReads implements ReadPoints {
         List<String> warnings = new ArrayList<>();
         Map<String, Long> stopped = timeline.stoppedBehind(table.topic());
         stopped.forEach((pipeline, since) -> warnings.add(stale(table, pipeline + whyStopped(pipeline), since)));
-        for (String pipeline : new TreeSet<>(timeline.pipelinesBehind(table.topic()))) {
+        Map<String, Freshness> pipelines = new TreeMap<>();
+        timeline.pipelinesBehind(table.topic()).forEach(pipeline -> pipelines.put(pipeline, freshnessOf(pipeline)));
+        // The readers of a stalled pipeline fall behind too. Only the cause is named.
+        boolean hasStall = pipelines.values().stream().anyMatch(Freshness::isStalled);
+        for (String pipeline : pipelines.keySet()) {
             Supervisor supervisor = supervisors.apply(pipeline);
-            Freshness freshness = supervisor == null ? elsewhere.freshness(pipeline) : supervisor.freshness();
-            if (freshness.isStale() && !stopped.containsKey(pipeline)) {
-                warnings.add(stale(
-                        table,
-                        pipeline
-                                + (freshness.isStalled()
-                                        ? " has been stalled"
-                                        : " is behind, and lacks input that has arrived"),
-                        freshness.sinceMillis()));
+            Freshness freshness = pipelines.get(pipeline);
+            if ((hasStall ? freshness.isStalled() : freshness.isStale()) && !stopped.containsKey(pipeline)) {
+                String state =
+                        freshness.isStalled() ? " has been stalled" : " is behind, and lacks input that has arrived";
+                warnings.add(stale(table, pipeline + state, freshness.sinceMillis()));
             }
             PlannedScript script = supervisor != null
                     ? supervisor.runningScript()
@@ -248,6 +248,11 @@ final class ProjectReads implements ReadPoints {
             }
         }
         return warnings;
+    }
+
+    private Freshness freshnessOf(String pipeline) {
+        Supervisor supervisor = supervisors.apply(pipeline);
+        return supervisor == null ? elsewhere.freshness(pipeline) : supervisor.freshness();
     }
 
     @Override
