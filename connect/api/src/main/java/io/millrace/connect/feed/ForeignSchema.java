@@ -34,7 +34,12 @@ public record ForeignSchema(List<Type> types, List<Table> tables) {
      * @param reads the relations in it, each as schema, dot and name
      */
     public record View(
-            String schema, String name, String query, List<String> calls, List<String> reads, boolean isMaterialized) {}
+            String schema, String name, String query, List<String> calls, List<String> reads, boolean isMaterialized) {
+        /** A view that is not materialized. */
+        public View(String schema, String name, String query, List<String> calls, List<String> reads) {
+            this(schema, name, query, calls, reads, false);
+        }
+    }
 
     /**
      * A function that is not built into the database.
