@@ -77,7 +77,7 @@ final class Instance implements OperatorContext, Output {
     private final MemoryShare memory;
     private final StateMemory.Share share;
     private long rowsOutBeforeEpoch;
-    private List<RejectedRow> rejected = List.of();
+    private final Rejections rejections;
     private final LeftOutRows leftOut;
 
     private Role role = Role.ORDINARY;
@@ -136,6 +136,7 @@ final class Instance implements OperatorContext, Output {
         this.random = new EpochRandom(clock, () -> randomKey.get().derive(node.index() + " " + id));
         this.rejects = rejects;
         this.leftOut = leftOut;
+        this.rejections = new Rejections(leftOut);
         this.memory = memory;
         this.share = share;
         this.keepsAnswers = keepsAnswers;
@@ -267,6 +268,7 @@ final class Instance implements OperatorContext, Output {
                 runs++;
                 watermarkMillis = watermark;
                 endRound();
+                rejections.takeRemaining().forEach(row -> confirm(row, null));
                 finishOutboxes();
                 rowsOutBeforeEpoch = rowsOut;
                 outputWatermarkMillis = operator.outputWatermarkMillis(watermark);
@@ -393,24 +395,34 @@ final class Instance implements OperatorContext, Output {
 
     @Override
     public void reject(FailedRow row) {
+        if (role == Role.ORDINARY) { // a result that is emitted again has been counted
+            leftOut.reject(row, current);
+        }
+        RejectedRow.Origin origin =
+                row.batch() == current && currentSender != null ? currentSender.originOf(row.row()) : null;
+        boolean isProvisional = origin == null
+                && role == Role.ORDINARY
+                && node instanceof GraphNode.OperatorNode
+                && leftOut.follows(row, current);
+        if (!Batch.isAddition(row.batch().rowKind(row.row()))) {
+            if (!rejections.retract(row) && !rejects) {
+                confirm(row, origin);
+            }
+        } else if (isProvisional) {
+            rejections.addProvisional(row);
+        } else {
+            confirm(row, origin);
+        }
+    }
+
+    private void confirm(FailedRow row, RejectedRow.@Nullable Origin origin) {
         if (!rejects) {
             throw row.failure() instanceof MillraceException known
                     ? known.with("row", row.text().get())
                     : new MillraceException(ErrorCode.DATA, row.reason(), HINT, row.failure())
                             .with("row", row.text().get());
         }
-        if (role == Role.ORDINARY) { // a result that is emitted again has been counted
-            leftOut.reject(row, current);
-        }
-        if (!Batch.isAddition(row.batch().rowKind(row.row()))) {
-            return; // it was rejected when it was to be added
-        }
-        RejectedRow.Origin origin =
-                row.batch() == current && currentSender != null ? currentSender.originOf(row.row()) : null;
-        if (rejected.isEmpty()) {
-            rejected = new ArrayList<>();
-        }
-        rejected.add(new RejectedRow(row.reason(), row.text(), origin));
+        rejections.confirm(row, origin);
     }
 
     /** Where a row has entered that this instance is emitting. */
@@ -443,9 +455,7 @@ final class Instance implements OperatorContext, Output {
 
     /** The rows that were rejected since the last call. */
     List<RejectedRow> takeRejected() {
-        List<RejectedRow> taken = rejected;
-        rejected = List.of();
-        return taken;
+        return rejections.takeConfirmed();
     }
 
     @Override

@@ -67,6 +67,23 @@ final class LeftOutRows {
         }
     }
 
+    /** Whether it would learn that this row is corrected or deleted. */
+    boolean follows(FailedRow row, @Nullable Batch input) {
+        return rule instanceof LeftOutRule.ByRetraction || (rule != null && row.batch() == input);
+    }
+
+    /** Whether a later row with the key of this single one has not failed. */
+    boolean isReplaced(Batch row) {
+        if (!(rule instanceof LeftOutRule.ByKey byKey)) {
+            return false;
+        }
+        int[] slot = {-1};
+        if (keys != null) {
+            keys.find(row, Columns.toArray(byKey.columns()), slot);
+        }
+        return slot[0] < 0;
+    }
+
     /** A batch has been processed: the last row of each key says whether that key is left out. */
     void processed(Batch input) {
         if ((count == 0 && failed.isEmpty()) || !(rule instanceof LeftOutRule.ByKey byKey)) {

@@ -137,6 +137,20 @@ class LeftOutRowsTest {
         assertThat(underAnotherRule.count()).isZero();
     }
 
+    @Test
+    void aComputedRowThatItsEpochTakesBackIsNoDeadLetter() {
+        try (Dataflow retracting = dataflow(BY_RETRACTION);
+                Dataflow keyed = dataflow(BY_ITEM)) {
+            retracting.openSplit(0, "a");
+            keyed.openSplit(0, "a");
+            run(retracting, 1, List.of(updateAfter(7L, 0L), updateAfter(7L, 0L), TestRow.updateBefore(7L, 0L)));
+            run(keyed, 1, List.of(updateAfter(7L, 0L), updateAfter(8L, 0L), updateAfter(7L, 1L)));
+
+            assertThat(retracting.takeRejected()).hasSize(1);
+            assertThat(keyed.takeRejected()).hasSize(1);
+        }
+    }
+
     private static void run(Dataflow dataflow, long epoch, List<TestRow> rows) {
         Dataflow.Input input = new Dataflow.Input(0, "a", TestRows.batch(STOCK, rows));
         assertThat(dataflow.runEpoch(epoch, 0, List.of(input))).isEmpty();
