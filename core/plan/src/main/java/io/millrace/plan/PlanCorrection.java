@@ -20,7 +20,12 @@ public enum PlanCorrection {
     BACKTRACKING(3, "a greedy quantifier in a pattern can miss a match, or give another one than the standard"),
     PREVIOUS_ROW(3, "PREV in a pattern is read as LAST"),
     OUTER_KEY(4, "a column of an outer query keeps its value in the grouping sets that lack it"),
-    UUID_SPELLING(5, "a uuid that an event writes in capitals or without hyphens counts as another value");
+    UUID_SPELLING(5, "a uuid that an event writes in capitals or without hyphens counts as another value"),
+    NAN_COMPARISON(6, "a comparison of floating-point numbers does not take NaN for the greatest value, or -0 for 0"),
+    EQUAL_VALUES(6, "equal values that are written differently, such as -0 and 0, or 1 day and 24 hours, count as two"),
+    WINDOW_VARIANCE(6, "a variance or standard deviation over a window or a match loses its digits for large values"),
+    GROUPING_KEY(6, "a constant or a repeated column keeps its value in the grouping sets that lack it"),
+    GUARDED_SUBQUERY(6, "a subquery can fail for rows that a condition around it excludes");
 
     private final int revision;
     private final String fault;

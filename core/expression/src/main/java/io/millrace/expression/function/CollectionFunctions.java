@@ -56,7 +56,7 @@ final class CollectionFunctions {
             types.add(element);
         }
         String elementClass =
-                LogicalTypeUtils.toInternalConversionClass(element).getName();
+                LogicalTypeUtils.toInternalConversionClass(element).getCanonicalName();
         return never(site, "Containing.array(" + objects(site, types) + ", " + elementClass + ".class)");
     }
 

@@ -9,8 +9,8 @@ import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code MIN} and {@code MAX} of FLOAT and DOUBLE; a float is kept as the double that equals it. Compared by the operators
- * of Java, as Flink's generated code does. Rows are only added; those taken back are ignored.
+ * {@code MIN} and {@code MAX} of FLOAT and DOUBLE; a float is kept as the double that equals it. NaN is the greatest
+ * value, as it is over changing rows. Rows are only added; those taken back are ignored.
  */
 final class DoubleExtremumAccumulators extends Accumulators {
     private final boolean isMax;
@@ -57,10 +57,14 @@ final class DoubleExtremumAccumulators extends Accumulators {
     }
 
     private void take(int slot, double value) {
-        if (!hasValue[slot] || (isMax ? value > extrema[slot] : value < extrema[slot])) {
+        if (!hasValue[slot] || (isMax ? isGreater(value, extrema[slot]) : isGreater(extrema[slot], value))) {
             extrema[slot] = value;
             hasValue[slot] = true;
         }
+    }
+
+    private static boolean isGreater(double one, double other) {
+        return one > other || Double.isNaN(one);
     }
 
     @Override

@@ -1,7 +1,11 @@
 package io.millrace.operators.aggregate;
 
 import io.millrace.data.Column;
+import io.millrace.data.DoubleColumn;
+import io.millrace.data.FloatColumn;
 import io.millrace.data.LongColumn;
+import io.millrace.state.DoubleStateColumn;
+import io.millrace.state.FloatStateColumn;
 import io.millrace.state.StateColumn;
 import java.util.Arrays;
 import java.util.List;
@@ -67,11 +71,21 @@ final class RankAccumulators extends Accumulators {
 
     private boolean hasKey(int slot, Column[] columns, int row) {
         for (int i = 0; i < keys.size(); i++) {
-            if (!keys.get(i).valueEquals(slot, columns[i], row)) {
+            if (!keys.get(i).valueEquals(slot, columns[i], row) && !areZeros(keys.get(i), slot, columns[i], row)) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** 0 and -0 have different bits, but one rank. */
+    private static boolean areZeros(StateColumn key, int slot, Column column, int row) {
+        if (key.isNull(slot) || column.isNull(row)) {
+            return false;
+        }
+        return column instanceof DoubleColumn doubles
+                ? doubles.get(row) == ((DoubleStateColumn) key).get(slot)
+                : column instanceof FloatColumn floats && floats.get(row) == ((FloatStateColumn) key).get(slot);
     }
 
     private void setKey(int slot, Column[] columns, int row) {

@@ -123,8 +123,14 @@ public final class Effects {
                                         operand(call, 0).type().copy(true),
                                         call.type().copy(true))
                                 && !isNarrowing(operand(call, 0).type(), call.type()));
-            default -> INFALLIBLE.contains(operator(call)) || ClockConditions.isClock(call);
+            default -> INFALLIBLE.contains(operator(call)) || ClockConditions.isClock(call) || isTotalKernel(call);
         };
+    }
+
+    /** See {@link Kernel#isTotal}. */
+    public static boolean isTotalKernel(Expression value) {
+        return value instanceof Call call
+                && Kernel.of(call.function()).filter(Kernel::isTotal).isPresent();
     }
 
     private static boolean isZero(@Nullable Object value) {

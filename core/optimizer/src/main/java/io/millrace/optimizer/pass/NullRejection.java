@@ -5,6 +5,7 @@ import static io.millrace.optimizer.logical.Scalars.isComparison;
 import static io.millrace.optimizer.logical.Scalars.operand;
 import static io.millrace.optimizer.logical.Scalars.operator;
 
+import io.millrace.optimizer.logical.Effects;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.InputReference;
@@ -46,7 +47,10 @@ final class NullRejection {
         if (value instanceof InputReference reference) {
             return nulls.contains(reference.index());
         }
-        boolean isStrict = isComparison(value) || STRICT.contains(operator(value)) || value instanceof FieldAccess;
+        boolean isStrict = isComparison(value)
+                || STRICT.contains(operator(value))
+                || value instanceof FieldAccess
+                || Effects.isTotalKernel(value);
         return isStrict && children(value).stream().anyMatch(operand -> isNull(operand, nulls));
     }
 }

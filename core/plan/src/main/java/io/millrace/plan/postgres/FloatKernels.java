@@ -16,6 +16,12 @@ public final class FloatKernels {
         return value;
     }
 
+    /** An integer with the order and the equality of the value: -0 equals 0, and NaN is the greatest. */
+    public static long floatSortKey(double value) {
+        long bits = Double.doubleToLongBits(value + 0.0);
+        return bits < 0 ? bits ^ Long.MAX_VALUE : bits;
+    }
+
     public static long floatToInteger(double value) {
         double whole = Math.rint(value);
         if (!(whole >= -0x1p63 && whole < 0x1p63)) {

@@ -97,6 +97,20 @@ record JsonValue(String source, int start, int end, List<String> keys, List<Json
         };
     }
 
+    /** As {@link #canonical}, but without trailing zeros, so that equal values have the same text. */
+    String normalized() {
+        return switch (type()) {
+            case "object" ->
+                members().entrySet().stream()
+                        .map(member -> quote(member.getKey()) + ": "
+                                + member.getValue().normalized())
+                        .collect(Collectors.joining(", ", "{", "}"));
+            case "array" -> children.stream().map(JsonValue::normalized).collect(Collectors.joining(", ", "[", "]"));
+            case "number" -> number().stripTrailingZeros().toPlainString();
+            default -> canonical();
+        };
+    }
+
     static String object(Map<String, JsonValue> members) {
         StringJoiner text = new StringJoiner(", ", "{", "}");
         members.forEach((key, value) -> text.add(quote(key) + ": " + value.canonical()));

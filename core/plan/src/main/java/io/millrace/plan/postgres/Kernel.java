@@ -91,6 +91,11 @@ public record Kernel(Method method, LogicalType resultType) {
         return function instanceof FunctionIdentifier.SystemFunction system ? parse(system.name()) : Optional.empty();
     }
 
+    /** Whether it has a value for all arguments but NULL, and never fails. False if that is not known. */
+    public boolean isTotal() {
+        return method.getName().equals("floatSortKey");
+    }
+
     /** How the result moves when an argument rises: 1 if it never falls, -1 if it never rises, and 0 if that is not known. */
     public int direction(int argument) {
         return switch (method.getName()) {
@@ -111,6 +116,7 @@ public record Kernel(Method method, LogicalType resultType) {
                     "numericCeil",
                     "numericRound",
                     "floatToInteger",
+                    "floatSortKey",
                     "timestampAddInterval" -> argument == 0 ? 1 : 0;
             case "dateTrunc", "dateTruncZoned", "dateBin" -> argument == 1 ? 1 : 0;
             case "dateAdd", "numericAdd" -> 1;

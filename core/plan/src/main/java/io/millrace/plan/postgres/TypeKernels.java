@@ -31,6 +31,50 @@ public final class TypeKernels {
         return keys;
     }
 
+    /** The one spelling that stands for all values that equal this one. */
+    public static String normalValue(String value, String type) {
+        return switch (type) {
+            case "jsonb" -> JsonValue.parse(value).normalized();
+            case "interval" -> IntervalKernels.elapsed(Interval.parse(value).length());
+            case "citext", "bpchar" -> sortKey(value, type);
+            default -> value;
+        };
+    }
+
+    /** The same for the elements of an array, which can also be floating-point numbers. */
+    public static List<?> normalValues(List<?> values, String type) {
+        List<@Nullable Object> normal = new ArrayList<>();
+        for (Object value : values) {
+            if (value instanceof Number number) {
+                normal.add(number.doubleValue() + 0.0);
+            } else {
+                normal.add(value instanceof String text ? normalValue(text, type) : null);
+            }
+        }
+        return normal;
+    }
+
+    /** Keeps the first of equal values. */
+    public static List<@Nullable String> withoutRepeats(List<@Nullable String> values, String type) {
+        Set<@Nullable String> seen = new HashSet<>();
+        List<@Nullable String> kept = new ArrayList<>(values);
+        kept.removeIf(value -> !seen.add(value == null ? null : normalValue(value, type)));
+        return kept;
+    }
+
+    /** {@code array_remove}, for a type with several spellings of a value. */
+    @AcceptsNull
+    public static @Nullable List<?> withoutValue(@Nullable List<?> values, @Nullable String removed, String type) {
+        if (values == null || removed == null) {
+            return ArrayKernels.arrayRemove(values, null);
+        }
+        String normal = normalValue(removed, type);
+        return values.stream()
+                .filter(value -> !(value instanceof String text
+                        && normalValue(text, type).equals(normal)))
+                .toList();
+    }
+
     /** For {@code min} and {@code max}, which get the value back with {@link #withoutSortKey}. */
     public static String withSortKey(String value, String type) {
         return sortKey(value, type) + SEPARATOR + value;
@@ -42,11 +86,9 @@ public final class TypeKernels {
 
     /** Takes values {@linkplain #withSortKey with their sort keys}, and keeps the first of equal ones. */
     public static List<@Nullable String> distinctValues(List<@Nullable String> values, String type) {
-        Set<@Nullable String> seen = new HashSet<>();
-        List<@Nullable String> kept = new ArrayList<>();
-        values.forEach(value -> kept.add(value == null ? null : withoutSortKey(value)));
-        kept.removeIf(value -> !seen.add(value == null ? null : sortKey(value, type)));
-        return kept;
+        List<@Nullable String> plain = new ArrayList<>();
+        values.forEach(value -> plain.add(value == null ? null : withoutSortKey(value)));
+        return withoutRepeats(plain, type);
     }
 
     /** A text as {@code char(length)}. Only an explicit cast cuts off more than spaces. */

@@ -66,7 +66,15 @@ public final class StoredFaults {
     public boolean has(PlanCorrection fault, boolean isNoted, Plan fresh) {
         return switch (fault) {
             case OFFSET -> isNoted && rankings(plan) < rankings(fresh);
-            case SUBQUERY, ELEMENT_ORDER, RETRACTION, OUTER_KEY -> isNoted;
+            case SUBQUERY,
+                    ELEMENT_ORDER,
+                    RETRACTION,
+                    OUTER_KEY,
+                    NAN_COMPARISON,
+                    EQUAL_VALUES,
+                    WINDOW_VARIANCE,
+                    GROUPING_KEY,
+                    GUARDED_SUBQUERY -> isNoted;
             case UUID_SPELLING ->
                 fresh.nodes().stream()
                         .anyMatch(node -> node instanceof Calc calc

@@ -9,6 +9,7 @@ import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.optimizer.logical.Aggregation;
 import io.millrace.optimizer.logical.Column;
+import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.ExtraAggregate;
@@ -93,7 +94,7 @@ final class Aggregates {
             return List.of();
         }
 
-        /** Otherwise averages and variances are made of sums and counts. */
+        /** Otherwise averages and variances are made of their parts here. */
         default boolean hasAverages() {
             return false;
         }
@@ -322,15 +323,11 @@ final class Aggregates {
         if (placement.hasAverages()) {
             return skipping((isRoot ? "STDDEV" : "VAR") + (isSample ? "_SAMP" : "_POP"), Type.FLOAT8, number);
         }
-        Value squares = skipping("SUM", Type.FLOAT8, floating("*", number, number));
-        Value sum = skipping("SUM", Type.FLOAT8, number);
+        binding.catalog.noteCorrection(PlanCorrection.WINDOW_VARIANCE);
+        Value deviations = skipping("$WELFORD_M2$1", Type.FLOAT8, number);
         Value count = skipping("COUNT", Type.INT8, number);
         Value divisor = isSample ? BuiltIns.strict("-", Type.INT8, count, Literals.integer(1)) : count;
-        // Rounding can leave a difference below zero.
-        Value deviations = floating(
-                "GREATEST",
-                floating("-", squares, floating("/", floating("*", sum, sum), count)),
-                Literals.of(0.0, Type.FLOAT8));
+
         Value variance =
                 BuiltIns.onlyIf(BuiltIns.test(">", divisor, Literals.integer(0)), floating("/", deviations, divisor));
         return isRoot ? kernel("floatSqrt", Type.FLOAT8, variance) : variance;
@@ -387,7 +384,7 @@ final class Aggregates {
         Value sortKey = value.kind().hasSortKey() && modifiers.isDistinct() ? casts.sortable(value) : value;
         List<Block.Order> keys = order.isEmpty() && modifiers.isDistinct() && Operators.isPlain(sortKey.kind())
                 ? List.of(new Block.Order(sortKey, 0, false, false))
-                : order;
+                : modifiers.isDistinct() ? map(order, this::withOneZero) : order;
         if (modifiers.isDistinct()
                 && !keys.stream().allMatch(key -> key.value().expression().equals(sortKey.expression()))) {
             throw new Invalid(
@@ -406,9 +403,24 @@ final class Aggregates {
                             List.of(keys.get(0).by(both))),
                     casts.code(value.type()));
         }
-        return keys.isEmpty()
-                ? placed(unplaced("ARRAY_AGG", value.type().array(), value), modifiers.isDistinct())
-                : ordered("array_agg", value.type().array(), List.of(value), keys);
+        if (modifiers.isDistinct() && value.kind() == Kind.JSONB) {
+            binding.catalog.noteCorrection(PlanCorrection.EQUAL_VALUES);
+            Value spellings = placed(
+                    unplaced("ARRAY_AGG", value.type().array(), GenericFunctions.typed(value, value.type())), true);
+            return kernel("withoutRepeats", value.type().array(), spellings, casts.code(value.type()));
+        } else if (keys.isEmpty()) {
+            return placed(unplaced("ARRAY_AGG", value.type().array(), value), modifiers.isDistinct());
+        }
+        // The engine sorts -0 before 0, which would keep a later key from deciding.
+        return ordered(
+                "array_agg",
+                value.type().array(),
+                List.of(value),
+                zip(range(keys.size()), keys, (i, key) -> i < keys.size() - 1 ? withOneZero(key) : key));
+    }
+
+    private Block.Order withOneZero(Block.Order key) {
+        return key.value().kind().isFloat() ? key.by(casts.groupable(key.value())) : key;
     }
 
     private Value withinGroup(String name, List<Value> arguments) {
@@ -441,7 +453,12 @@ final class Aggregates {
             fraction = List.of(Literals.numeric(number));
         }
         if (name.equals("mode")) {
-            var unused = casts.groupable(value);
+            if (value.type().hasSpellings()) {
+                throw Invalid.unsupported(
+                        "mode of values of type " + value.type(),
+                        "Cast them to text; use lower(…) to ignore their case.");
+            }
+            value = casts.groupable(value);
         }
         List<Value> direct = fraction;
         return casts.picked(

@@ -144,6 +144,7 @@ final class AsofJoin {
                 .flatMap(table -> table.key().stream())
                 .filter(value -> Operators.isPlain(value.kind()))
                 .forEach(value -> order.add(new Block.Order(untimed(value), -1, false, true)));
-        return new WindowCalls.Window(map(keys, Comparison::right), order, WindowCalls.PEERS_SO_FAR);
+        return new WindowCalls.Window(
+                map(keys, key -> binding.casts.identity(key.right)), order, WindowCalls.PEERS_SO_FAR);
     }
 }

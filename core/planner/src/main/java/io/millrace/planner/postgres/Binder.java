@@ -42,8 +42,8 @@ public final class Binder {
 
     /** The names of all built-in functions, sorted. */
     public static Set<String> functionNames() {
-        Casts casts = new Casts(ZoneOffset.UTC, UserTypes.NONE);
-        Set<String> generic = new GenericFunctions(casts, new Operators(casts)).names();
+        Casts casts = new Casts(ZoneOffset.UTC, UserTypes.NONE, correction -> {});
+        Set<String> generic = new GenericFunctions(casts, new Operators(casts, false)).names();
         return Stream.of(
                         Functions.names(),
                         generic,

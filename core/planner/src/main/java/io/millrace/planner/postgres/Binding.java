@@ -66,16 +66,18 @@ final class Binding {
     final Map<Expression, InlineCall> inlineCalls = new HashMap<>();
 
     /** By the id of the placeholder. */
-    private final Map<Integer, Rows.Subquery> subqueries = new HashMap<>();
+    private final Map<Integer, Deferred> subqueries = new HashMap<>();
 
     private final Map<Span, Integer> recursions = new HashMap<>();
     private final Function<Span, Place> places;
+
+    private record Deferred(Rows.Subquery subquery, Supplier<Rows.Subquery> binder) {}
 
     /** A call of a function that is written in Flink's dialect. */
     record InlineCall(InlineFunction function, List<Expression> arguments) {}
 
     /** Null unless the statement is a {@link BoundRead}. */
-    private @Nullable List<BoundRead.Argument> arguments;
+    private final @Nullable List<BoundRead.Argument> arguments;
 
     /** Without places for the errors of the optimizer. */
     Binding(Catalog catalog, ZoneId zone) {
@@ -83,11 +85,17 @@ final class Binding {
     }
 
     Binding(Catalog catalog, ZoneId zone, Function<Span, Place> places) {
+        this(catalog, zone, places, null);
+    }
+
+    private Binding(
+            Catalog catalog, ZoneId zone, Function<Span, Place> places, @Nullable List<BoundRead.Argument> arguments) {
+        this.arguments = arguments;
         this.places = places;
         this.catalog = catalog;
         this.context = catalog.context();
-        this.casts = new Casts(zone, catalog.types());
-        this.operators = new Operators(casts);
+        this.casts = new Casts(zone, catalog.types(), catalog::noteCorrection);
+        this.operators = new Operators(casts, arguments != null);
         this.generic = new GenericFunctions(casts, operators);
     }
 
@@ -97,15 +105,24 @@ final class Binding {
     }
 
     /** A placeholder for the value of a subquery; see {@link Rows}. */
-    Value defer(Rows.Subquery subquery, LogicalType type) {
-        Column placeholder = context.column("$subquery", type);
-        subqueries.put(placeholder.id(), subquery);
+    Value defer(Supplier<Rows.Subquery> binder) {
+        Rows.Subquery subquery = binder.get();
+        Column placeholder = context.column("$subquery", subquery.type());
+        subqueries.put(placeholder.id(), new Deferred(subquery, binder));
         return Value.of(placeholder.reference());
+    }
+
+    /** The subquery of a placeholder with new columns, so that it can be joined a second time. */
+    Rows.Subquery bindAgain(InputReference placeholder) {
+        return Objects.requireNonNull(subqueries.get(placeholder.index()))
+                .binder
+                .get();
     }
 
     /** Null unless the expression is a placeholder. */
     Rows.@Nullable Subquery subquery(Expression expression) {
-        return expression instanceof InputReference column ? subqueries.get(column.index()) : null;
+        Deferred found = expression instanceof InputReference column ? subqueries.get(column.index()) : null;
+        return found == null ? null : found.subquery;
     }
 
     boolean hasSubquery(Expression expression) {
@@ -166,9 +183,7 @@ final class Binding {
 
     /** For a {@link BoundRead}, or a view within one. */
     static Binding forRead(Catalog catalog, ZoneId zone, List<BoundRead.Argument> arguments) {
-        Binding binding = new Binding(catalog, zone);
-        binding.arguments = arguments;
-        return binding;
+        return new Binding(catalog, zone, span -> cause -> cause, arguments);
     }
 
     boolean isRead() {

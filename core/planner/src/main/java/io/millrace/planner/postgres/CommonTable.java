@@ -10,6 +10,7 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.RecursionNode;
 import io.millrace.optimizer.logical.SetOperationNode;
 import io.millrace.optimizer.logical.WorkingTableNode;
+import io.millrace.plan.PlanCorrection;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
@@ -135,11 +136,7 @@ final class CommonTable {
             List<Type> needed = map(
                     queries.unified(List.of(previous.values(), step.values())).get(0), Value::type);
             if (needed.equals(types)) {
-                if (!union.isAll()) {
-                    previous.values().stream()
-                            .filter(value -> value.type().hasSpellings())
-                            .forEach(binding.casts::groupable);
-                }
+
                 Relation terms = queries.setOperation(
                         SetOperationNode.Kind.UNION,
                         true,
@@ -147,9 +144,18 @@ final class CommonTable {
                                 List.of(first, step),
                                 term -> term.withValues(zip(term.values(), needed, binding.casts::exactly))));
                 List<Column> results = binding.context.copies(columns);
-                return new Block(
+                Block all = new Block(
                         new RecursionNode(terms.node(), name, union.isAll(), terms.columns(), results),
                         Field.of(results));
+                // The recursion itself tells rows apart as they are stored.
+                if (union.isAll()
+                        || needed.stream()
+                                .noneMatch(type -> type.hasSpellings()
+                                        || type.scalar().kind().isFloat())) {
+                    return all;
+                }
+                binding.catalog.noteCorrection(PlanCorrection.EQUAL_VALUES);
+                return all.distinct(binding);
             }
             requireSameKinds(types, needed);
             types = needed;

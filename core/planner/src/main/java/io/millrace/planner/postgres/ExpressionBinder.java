@@ -145,12 +145,18 @@ final class ExpressionBinder {
 
     /** For the keys of GROUP BY, and for the expressions that may repeat them. */
     static ExpressionBinder ofKeys(Binding binding, Scope scope, String clause, KeySubqueries known) {
+        return ofKeys(binding, scope, clause, null, known);
+    }
+
+    static ExpressionBinder ofKeys(
+            Binding binding, Scope scope, String clause, @Nullable SelectList selectList, KeySubqueries known) {
         SubqueryBinder subqueries = new SubqueryBinder(binding, scope);
-        return new ExpressionBinder(binding, scope, clause, null, expr -> {
+        return new ExpressionBinder(binding, scope, clause, selectList, expr -> {
             if (expr instanceof Expr.Quantified test
                     && test.right() instanceof Expr.Subquery rows
                     && rows.use() == Expr.Subquery.Use.ROWS) {
-                List<Value> left = ofKeys(binding, scope, clause, known).operands(test);
+                List<Value> left =
+                        ofKeys(binding, scope, clause, selectList, known).operands(test);
                 return known.bind(rows, test.symbol(), left, () -> subqueries.quantified(test, left, rows.query()));
             }
             return expr instanceof Expr.Subquery subquery
@@ -164,7 +170,7 @@ final class ExpressionBinder {
         return rows().isRow(left) ? rows().values(left) : List.of(bind(left));
     }
 
-    private boolean isPerRow(Expr expr) {
+    boolean isPerRow(Expr expr) {
         return !contains(
                 expr,
                 part -> part instanceof Expr.Call call
@@ -464,10 +470,10 @@ final class ExpressionBinder {
                         : takesInputOrder ? place.inputOrder() : order(modifiers.order()),
                 modifiers.filter() == null ? null : condition(modifiers.filter()),
                 place);
-        // A row's text differs where its fields do.
+
         List<Value> arguments = call.name().equals("count") && modifiers.isDistinct()
                 ? call.arguments().stream()
-                        .map(each -> rows().isRow(each) ? rows().text(each) : bind(each))
+                        .map(each -> rows().isRow(each) ? rows().identity(each) : bind(each))
                         .toList()
                 : rows().arguments(call.name(), call.arguments());
         return binding.catalog.javaFunction(call.name()).isEmpty()

@@ -1,6 +1,7 @@
 package io.millrace.planner.postgres;
 
 import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Scalars.TRUE;
 import static io.millrace.optimizer.logical.Scalars.anyNullable;
 import static io.millrace.optimizer.logical.Scalars.children;
@@ -16,6 +17,9 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.optimizer.logical.SortKey;
+import io.millrace.optimizer.logical.TimeWindowNode;
+import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
@@ -24,6 +28,7 @@ import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.value.BuiltIns;
+import io.millrace.planner.postgres.value.GenericFunctions;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
@@ -55,6 +60,10 @@ final class Groups implements Aggregates.Placement {
     private final List<Set<Key>> sets;
     private final Map<Aggregation, Column> calls = new LinkedHashMap<>();
     private final Map<List<Key>, Column> masks = new LinkedHashMap<>();
+
+    /** The spellings that identify a row of the result in place of their keys; see {@link #keyedBySpellings}. */
+    private final Map<Column, Assignment> shownKeys = new LinkedHashMap<>();
+
     private List<Block.Order> inputOrder = List.of();
 
     /** The error for the first column that was read while the query did not seem to be grouped. */
@@ -87,21 +96,31 @@ final class Groups implements Aggregates.Placement {
             Column output =
                     context.column(column.name(), grouped.expression().type().copy(grouped.isNullable() || !isInAll));
             Value key = grouped.in(output);
-            return new Key(
-                    grouped.expression(),
-                    output,
-                    column.value().type().hasSpellings() && !grouped.equals(column.value())
-                            ? spelling(key, column.value())
-                            : key);
+            if (!column.value().type().hasSpellings() || grouped.equals(column.value())) {
+                return new Key(grouped.expression(), output, key);
+            }
+            Value spelled = spelling(key, column.value());
+            if (!spelled.kind().hasSortKey() && members.size() == 1) {
+                Assignment shown = context.assign(column.name(), spelled.expression());
+                shownKeys.put(output, shown);
+                spelled = spelled.in(shown.column());
+            }
+            return new Key(grouped.expression(), output, spelled);
         });
     }
 
     /** A group shows the least of the ways in which its rows write the key. */
-    private Value spelling(Value key, Value written) {
+    private Value spelling(Value key, Value given) {
+        Value written =
+                switch (given.kind()) {
+                    case ARRAY -> binding.casts.to(given, Kind.TEXT);
+                    case JSONB -> GenericFunctions.typed(given, given.type());
+                    default -> given;
+                };
         Column least = calls.computeIfAbsent(
                 Aggregates.unplaced("MIN", written.type(), written),
                 call -> context.column("min", call.result().type()));
-        return BuiltIns.onlyIf(BuiltIns.test("IS NOT NULL", key), written.in(least));
+        return BuiltIns.onlyIf(BuiltIns.test("IS NOT NULL", key), binding.casts.to(written.in(least), given.type()));
     }
 
     /** Whether the query's own clauses make it a grouped one. */
@@ -237,13 +256,36 @@ final class Groups implements Aggregates.Placement {
         masks.forEach((arguments, output) ->
                 outputs.add(new Assignment(output, grouping.missingKeys(columnsOf.apply(arguments)))));
         Set<Integer> read = grouping.readIds();
-        return new ProjectNode(
-                grouping.build(new ProjectNode(rows.node(), List.of()).over(rows.node(), read), null), outputs);
+        LogicalNode groups = new ProjectNode(
+                        grouping.build(new ProjectNode(rows.node(), List.of()).over(rows.node(), read), null), outputs)
+                .extend(List.copyOf(shownKeys.values()));
+        return shownKeys.isEmpty() || binding.isRead() || isWindowed(input) ? groups : keyedBySpellings(groups);
+    }
+
+    /** A view that groups by jsonb or an array has that column in its key. The optimizer cannot tell that spellings are unique; this shows it. */
+    private LogicalNode keyedBySpellings(LogicalNode groups) {
+        List<Column> shown = map(
+                keys.values(),
+                key -> shownKeys.containsKey(key.output)
+                        ? shownKeys.get(key.output).column()
+                        : key.output);
+        Column anyOrder = matching(
+                        List.copyOf(calls.values()),
+                        column -> Type.of(column.type()).kind().isScalar())
+                .get(0);
+        return new TopNNode(groups, shown, List.of(new SortKey(anyOrder, true, true)), 1, 1, null);
+    }
+
+    /** The groups of closed windows only grow, and need no key. */
+    private static boolean isWindowed(LogicalNode rows) {
+        return rows instanceof TimeWindowNode || rows.inputs().stream().anyMatch(Groups::isWindowed);
     }
 
     /** An argument is evaluated only for the rows that pass {@code FILTER}. */
     private static Aggregation onColumns(Aggregation call, Rows rows) {
-        Aggregation resolved = call.rewrite(rows::resolve);
+        List<Expression> conditions = call.filter().equals(TRUE) ? List.of() : List.of(rows.resolve(call.filter()));
+        Aggregation resolved = call.rewrite(
+                value -> value.equals(call.filter()) ? rows.resolve(value) : rows.resolveWhere(value, conditions));
         Expression filter = resolved.filter();
         boolean isFiltered = !filter.equals(TRUE);
         List<Expression> arguments = map(resolved.arguments(), value -> rows.column(

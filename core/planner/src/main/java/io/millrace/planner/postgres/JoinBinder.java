@@ -10,10 +10,12 @@ import io.millrace.optimizer.logical.DependentJoinNode;
 import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.value.Invalid;
+import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Value;
 import java.util.Collections;
 import java.util.List;
@@ -91,7 +93,12 @@ final class JoinBinder {
                 throw new Invalid(
                         "The ON of a join with FOR SYSTEM_TIME AS OF cannot have a subquery", "Move it to WHERE.");
             }
-            return versioned.join().apply(join);
+            return versioned
+                    .join()
+                    .apply(join.with(
+                            join.left(),
+                            join.right(),
+                            Scalars.and(map(Scalars.conjuncts(condition), Operators::withoutFloatKeys))));
         } else if (isLateral && padsLeft(type)) {
             throw new Invalid(
                     "A RIGHT or FULL join cannot have a right side that depends on the left row",

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Binds the keys of GROUP BY so that a subquery which the select list repeats, word for word, is the same value. */
+/** Binds the keys of GROUP BY or DISTINCT so that a subquery which another clause repeats, word for word, is the same value. */
 final class KeySubqueries {
     private record Text(List<String> words, String test, List<Value> operands) {}
 

@@ -197,6 +197,10 @@ final class QueryBinder {
                             right)
                     .distinct(binding);
         }
+        if (compares && unified.get(0).stream().anyMatch(value -> value.type().hasSpellings())) {
+            return new SpelledSets(binding)
+                    .combine(operation, left.withValues(unified.get(0)), right.withValues(unified.get(1)));
+        }
         List<Block> sides = zip(
                 List.of(left, right),
                 unified,

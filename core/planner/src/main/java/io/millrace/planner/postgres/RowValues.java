@@ -108,7 +108,22 @@ final class RowValues {
     }
 
     Value text(Expr expr) {
-        Row row = new Row(fields(expr, this::text), marker(expr));
+        return text(new Row(fields(expr, this::text), marker(expr)));
+    }
+
+    /** A text that is the same exactly for equal rows. */
+    Value identity(Expr expr) {
+        return text(new Row(
+                Field.mapped(
+                        fields(expr, this::identity),
+                        value -> value.type().hasSpellings()
+                                        || value.type().scalar().kind().isFloat()
+                                ? casts.groupable(value)
+                                : value),
+                marker(expr)));
+    }
+
+    private Value text(Row row) {
         return row.unlessNull(kernel(
                 "rowText",
                 Type.TEXT,

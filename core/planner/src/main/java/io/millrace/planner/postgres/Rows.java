@@ -13,8 +13,11 @@ import static io.millrace.optimizer.logical.Scalars.readsAny;
 import io.millrace.optimizer.build.Subqueries;
 import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.Lists;
 import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.SortKey;
+import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.value.Value;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.apache.flink.table.types.logical.LogicalType;
 
 /**
  * Rows to which the operands of the next node are added.
@@ -34,17 +38,34 @@ import java.util.function.UnaryOperator;
  */
 final class Rows {
     /** A subquery that waits for its outer rows. */
-    sealed interface Subquery {}
+    sealed interface Subquery {
+        LogicalNode query();
+
+        LogicalType type();
+    }
 
     /** @param result makes the value of the expression from that of the column */
-    record Scalar(LogicalNode query, Column value, UnaryOperator<Expression> result) implements Subquery {}
+    record Scalar(LogicalNode query, Column value, UnaryOperator<Expression> result) implements Subquery {
+        @Override
+        public LogicalType type() {
+            return value.nullable().type();
+        }
+    }
 
     /** See {@link Subqueries#any}. */
-    record Any(LogicalNode query, Expression test) implements Subquery {}
+    record Any(LogicalNode query, Expression test) implements Subquery {
+        @Override
+        public LogicalType type() {
+            return test.type();
+        }
+    }
 
     private final Binding binding;
     private final Subqueries subqueries;
-    private final Map<Expression, Expression> joined = new HashMap<>();
+
+    /** The values of subqueries, by placeholder and guard. */
+    private final Map<Expression, Map<Expression, Expression>> joined = new HashMap<>();
+
     private final List<Assignment> computed = new ArrayList<>();
 
     Rows(Binding binding, LogicalNode input) {
@@ -78,16 +99,52 @@ final class Rows {
     }
 
     Expression resolve(Expression expression) {
+        return resolveWhere(expression, List.of());
+    }
+
+    /** @param conditions the expression is evaluated only for the rows for which all of them hold; none is ever NULL */
+    Expression resolveWhere(Expression expression, List<Expression> conditions) {
         Subquery subquery = binding.subquery(expression);
-        if (subquery == null) {
-            return mapChildren(expression, this::resolve);
+        if (subquery != null) {
+            return valueOf((InputReference) expression, subquery, conditions);
+        } else if (!binding.hasSubquery(expression)) {
+            return expression;
         }
-        Expression value = joined.get(expression);
+        List<Expression> earlier = new ArrayList<>();
+        return mapChildren(expression, operand -> {
+            Expression resolved = binding.hasSubquery(operand)
+                    ? resolveWhere(operand, Lists.concat(conditions, Guards.ofOperand(operator(expression), earlier)))
+                    : operand;
+            earlier.add(resolved);
+            return resolved;
+        });
+    }
+
+    private Expression valueOf(InputReference placeholder, Subquery subquery, List<Expression> conditions) {
+        Map<Expression, Expression> values = joined.computeIfAbsent(placeholder, absent -> new HashMap<>());
+        List<Expression> fallible = Guards.fallibleParts(subquery);
+        Expression guard = fallible.isEmpty() || values.containsKey(Scalars.TRUE)
+                ? Scalars.TRUE
+                : and(conditions.stream()
+                        .takeWhile(binding.context.effects()::isImmutable)
+                        .toList());
+        Expression value = values.get(guard);
         if (value == null) {
-            value = subquery instanceof Scalar scalar
-                    ? resolve(scalar.result.apply(subqueries.scalar(scalar.query, scalar.value)))
-                    : subqueries.any(((Any) subquery).query, test((Any) subquery));
-            joined.put(expression, value);
+            Subquery own = values.isEmpty() ? subquery : binding.bindAgain(placeholder);
+            if (own instanceof Any any) {
+                own = new Any(any.query, evaluatedOnce(resolveWhere(any.test, conditions), any.query.ids()));
+            }
+            if (!guard.equals(Scalars.TRUE)) {
+                own = Guards.apply(own, subqueries.evaluateOnce(guard));
+            }
+            // Other plans without the guard are right until a row fails, and then they report that row.
+            if (readsAny(guard, Scalars.references(fallible))) {
+                binding.catalog.noteCorrection(PlanCorrection.GUARDED_SUBQUERY);
+            }
+            value = own instanceof Scalar scalar
+                    ? resolveWhere(scalar.result.apply(subqueries.scalar(scalar.query, scalar.value)), conditions)
+                    : subqueries.any(own.query(), ((Any) own).test);
+            values.put(guard, value);
         }
         return value;
     }

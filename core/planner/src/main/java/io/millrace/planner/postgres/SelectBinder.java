@@ -10,23 +10,29 @@ import static io.millrace.optimizer.logical.Scalars.hasCall;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.TopNNode;
+import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Expression;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.EarlierAliases;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Source;
+import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +66,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
 
     private final SelectedSets sets;
     private final KeySubqueries keySubqueries = new KeySubqueries();
+    private final KeySubqueries resultSubqueries = new KeySubqueries();
 
     /** @param column the column if it comes from a star */
     private record Item(String name, Expr expr, @Nullable Field column) {}
@@ -148,6 +155,14 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         return new ExpressionBinder(binding, scope, clause, null);
     }
 
+    /** DISTINCT matches its expressions with those of ORDER BY. */
+    private ExpressionBinder results(Scope scope, String clause) {
+        return sortKeys.isEmpty()
+                        || (!select.isDistinct() && select.distinctOn().isEmpty())
+                ? new ExpressionBinder(binding, scope, clause, this)
+                : ExpressionBinder.ofKeys(binding, scope, clause, this, resultSubqueries);
+    }
+
     private boolean hasCall(Predicate<Expr.Call> test) {
         return Stream.of(
                         select.items().stream().map(Query.Item::value),
@@ -212,18 +227,20 @@ final class SelectBinder implements ExpressionBinder.SelectList {
                                 && rows.owns(expressions(rows, "").columnsOf(call))))) {
             return Groups.total(binding);
         }
-        Map<Expr, Field> keys = new HashMap<>();
-        List<List<Field>> all = map(
-                select.groupingSets(),
-                set -> map(
-                        set,
-                        expr -> keys.computeIfAbsent(
-                                expr,
-                                absent -> Invalid.at(expr.at(), () -> {
-                                    Field key = groupKey(expr);
-                                    var unused = casts.identity(key.value());
-                                    return key;
-                                }))));
+        Map<Expr, Field> keys = new LinkedHashMap<>();
+        select.groupingSets()
+                .forEach(set -> set.forEach(expr -> keys.computeIfAbsent(
+                        expr,
+                        absent -> Invalid.at(expr.at(), () -> {
+                            Field key = groupKey(expr);
+                            var unused = casts.identity(key.value());
+                            return key;
+                        }))));
+        if (select.groupingSets().size() > 1) {
+            assignToItems(keys);
+        }
+        List<List<Field>> all =
+                map(select.groupingSets(), set -> map(set, expr -> Objects.requireNonNull(keys.get(expr))));
         Set<Set<Value>> seen = new HashSet<>();
         return new Groups(
                 binding,
@@ -231,14 +248,68 @@ final class SelectBinder implements ExpressionBinder.SelectList {
                 keySubqueries);
     }
 
-    /** A name means a column of the input if there is one, and else one of the result. */
+    /**
+     * In grouping sets, a key belongs to an item of the select list: to the one that it names, or else to the first with its value. So a constant item
+     * can be a key, and two items with one value can be two keys.
+     */
+    private void assignToItems(Map<Expr, Field> keys) {
+        Map<Expr, Integer> owners = new HashMap<>();
+        Map<Expression, NavigableSet<Integer>> ownersByValue = new HashMap<>();
+        keys.forEach((expr, key) -> {
+            int owner = namedItems(expr).stream().findFirst().orElseGet(() -> firstItemWith(key.value()));
+            owners.put(expr, owner);
+            ownersByValue
+                    .computeIfAbsent(key.value().expression(), absent -> new TreeSet<>())
+                    .add(owner);
+        });
+        keys.replaceAll((expr, key) -> {
+            int owner = Objects.requireNonNull(owners.get(expr));
+            int earlier = Objects.requireNonNull(ownersByValue.get(key.value().expression()))
+                    .headSet(owner)
+                    .size();
+            if (owner < 0
+                    || (earlier == 0 && (!key.value().isConstant() || groupedItems.containsKey(items.get(owner))))) {
+                return key;
+            }
+            binding.catalog.noteCorrection(PlanCorrection.GROUPING_KEY);
+            Value value = casts.resolved(key.value());
+            // Groups tells keys apart by their expressions.
+            Value own = earlier == 0
+                    ? value
+                    : BuiltIns.strict("COALESCE", value.type(), Collections.nCopies(earlier + 1, value));
+            groupedItems.put(items.get(owner), own);
+            return new Field(key.name(), own);
+        });
+    }
+
+    /** Its position, or -1. */
+    private int firstItemWith(Value key) {
+        ExpressionBinder expressions = ExpressionBinder.ofKeys(binding, rows, "a select list", keySubqueries);
+        for (int i = 0; i < items.size(); i++) {
+            Item item = items.get(i);
+            Value value = item.column != null
+                    ? item.column.value()
+                    : expressions.isPerRow(item.expr)
+                                    && !ExpressionBinder.contains(item.expr, Expr.Subquery.class::isInstance)
+                            ? expressions.bind(item.expr)
+                            : groupedItems.get(item);
+            if (value != null && value.expression().equals(key.expression())) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /** In GROUP BY, a name means a column of the input if there is one, and else one of the result. */
+    private List<Integer> namedItems(Expr key) {
+        return key instanceof Expr.Name name && rows.hasColumn(name.parts().get(0))
+                ? List.of()
+                : QueryBinder.positions(key, map(items, Item::name));
+    }
+
     private Field groupKey(Expr expr) {
         ExpressionBinder expressions = ExpressionBinder.ofKeys(binding, rows, "GROUP BY", keySubqueries);
-        boolean isInput =
-                expr instanceof Expr.Name name && rows.hasColumn(name.parts().get(0));
-        List<Integer> found = isInput
-                ? List.of()
-                : QueryBinder.positions(expr, items.stream().map(Item::name).toList());
+        List<Integer> found = namedItems(expr);
         if (found.isEmpty()) {
             return new Field(Field.nameOf(expr), expressions.bind(expr));
         }
@@ -260,7 +331,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         }
         return item.column != null
                 ? scope.visible(item.column, item.expr.at())
-                : new ExpressionBinder(binding, scope, "a select list", this).bind(item.expr);
+                : results(scope, "a select list").bind(item.expr);
     }
 
     /** In ORDER BY and DISTINCT ON, a name means a column of the result if there is one. */
@@ -268,7 +339,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         List<Integer> found =
                 QueryBinder.positions(expr, columns.stream().map(Field::name).toList());
         return found.isEmpty()
-                ? new ExpressionBinder(binding, scope, "ORDER BY", this).bind(expr)
+                ? results(scope, "ORDER BY").bind(expr)
                 : QueryBinder.unambiguous(
                         found.stream().map(i -> columns.get(i).value()).toList(), expr);
     }
@@ -316,7 +387,9 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         List<Integer> sorted = map(block.order(), key -> Field.position(all, key.value()));
         long leading = sorted.stream().takeWhile(partition::contains).distinct().count();
         if (leading < Math.min(Set.copyOf(partition).size(), Set.copyOf(sorted).size())
-                && keys.stream().allMatch(key -> Operators.isPlain(key.kind()))) {
+                && keys.stream()
+                        .allMatch(key ->
+                                Operators.isPlain(key.kind()) && !key.kind().isFloat())) {
             throw new Invalid("The expressions of DISTINCT ON must be the first ones of ORDER BY", null);
         }
         Block input = new Block(block.rows(), all, concat(block.order(), elementOrder), LostOrder.NONE)

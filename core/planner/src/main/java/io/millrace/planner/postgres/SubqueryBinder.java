@@ -45,6 +45,13 @@ final class SubqueryBinder {
     }
 
     Value value(Expr.Subquery subquery) {
+        Value found = binding.defer(() -> rowsOf(subquery));
+        return subquery.use() == Expr.Subquery.Use.ARRAY
+                ? binding.generic.call("coalesce", List.of(found, Literals.of(List.of(), found.type())))
+                : found;
+    }
+
+    private Rows.Subquery rowsOf(Expr.Subquery subquery) {
         Block block = bind(subquery.query());
         if (subquery.use() == Expr.Subquery.Use.EXISTS) {
             return any(block.rows(), Literals.bool(true));
@@ -54,32 +61,35 @@ final class SubqueryBinder {
         return subquery.use() == Expr.Subquery.Use.ARRAY ? array(block) : scalar(block);
     }
 
-    private Value scalar(Block block) {
+    private Rows.Subquery scalar(Block block) {
         Relation query = block.project(context);
-        Column value = query.columns().get(0);
-        return binding.defer(
-                new Rows.Scalar(query.node(), value, UnaryOperator.identity()),
-                value.nullable().type());
+        return new Rows.Scalar(query.node(), query.columns().get(0), UnaryOperator.identity());
     }
 
-    private Value any(LogicalNode query, Value test) {
-        return binding.defer(
-                new Rows.Any(query, test.expression()), test.expression().type());
+    private static Rows.Subquery any(LogicalNode query, Value test) {
+        return new Rows.Any(query, test.expression());
     }
 
-    private Value array(Block block) {
+    private Rows.Subquery array(Block block) {
         if (block.order().isEmpty() && block.inherited() == LostOrder.SORTED) {
             binding.requireKept(block.inherited(), "at the end of the query within ARRAY");
         }
         Groups total = Groups.total(binding);
         Value array = new Aggregates(binding, Expr.Modifiers.NONE, block.order(), null, total)
                 .call("array_agg", block.values());
-        Value found = scalar(new Block(total.over(block.rows()), List.of(new Field("array", array))));
-        return binding.generic.call("coalesce", List.of(found, Literals.of(List.of(), array.type())));
+        return scalar(new Block(total.over(block.rows()), List.of(new Field("array", array))));
     }
 
     /** {@code IN}, {@code ANY} and {@code ALL}. */
     Value quantified(Expr.Quantified test, List<Value> left, Query query) {
+        Value found = binding.defer(() -> tested(test, left, query));
+        return test.isAll() && binding.subquery(found.expression()) instanceof Rows.Any
+                ? binding.operators.not(found)
+                : found;
+    }
+
+    /** For {@code ALL}, a {@link Rows.Any} looks for a row that fails the test. */
+    private Rows.Subquery tested(Expr.Quantified test, List<Value> left, Query query) {
         Block block = bind(query);
         if (block.columns().size() != left.size()) {
             throw new Invalid(
@@ -98,16 +108,17 @@ final class SubqueryBinder {
         List<Value> outer = map(pairs, pair -> pair.get(0));
         Block rows = block.withValues(map(pairs, pair -> pair.get(1))).nested(context);
         if (test.isAll() && symbol.equals("<>")) {
-            return operators.not(any(rows.rows(), operators.compareRows("=", outer, rows.values())));
+            return any(rows.rows(), operators.compareRows("=", outer, rows.values()));
         } else if (outer.size() == 1
                 && Set.of("<", "<=", ">", ">=").contains(symbol)
-                && Operators.isPlain(outer.get(0).kind())) {
+                && Operators.isPlain(outer.get(0).kind())
+                && outer.get(0).kind() != Kind.BYTEA) {
             return byExtreme(test, outer.get(0), rows);
         }
         Value holds = isComparison
                 ? operators.compareRows(symbol, outer, rows.values())
                 : binding.casts.implicit(operators.apply(symbol, concat(outer, rows.values())), Kind.BOOL);
-        return test.isAll() ? operators.not(any(rows.rows(), operators.not(holds))) : any(rows.rows(), holds);
+        return any(rows.rows(), test.isAll() ? operators.not(holds) : holds);
     }
 
     private List<Value> comparable(Value outer, Value inner) {
@@ -117,7 +128,7 @@ final class SubqueryBinder {
     }
 
     /** The smallest or the greatest value decides, unless there is none or a NULL might. So no pairs of rows are compared. */
-    private Value byExtreme(Expr.Quantified test, Value value, Block rows) {
+    private Rows.Subquery byExtreme(Expr.Quantified test, Value value, Block rows) {
         Value column = rows.values().get(0);
         Column extreme = context.column("$extreme", column.type().flink());
         Column hasNull = context.column("$hasNull", Type.BOOL.flink());
@@ -137,6 +148,6 @@ final class SubqueryBinder {
                 check("IS NULL", found),
                 test.isAll() ? TRUE : FALSE,
                 ifElse(found, unknown.expression(), holds.expression()));
-        return binding.defer(new Rows.Scalar(total, hasNull, result), Type.BOOL.flink());
+        return new Rows.Scalar(total, hasNull, result);
     }
 }

@@ -104,6 +104,39 @@ class PlanCorrectionsTest {
         assertThat(revision.corrections().contains(PlanCorrection.OUTER_KEY)).isEqualTo(isCorrected);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        NAN_COMPARISON   | SELECT id FROM t WHERE ratio > 1.5
+                         | SELECT id FROM t WHERE ratio < 1.5 AND ratio <> 0 AND price > 1.5
+        EQUAL_VALUES     | SELECT round(ratio), count(*) FROM t GROUP BY 1
+        EQUAL_VALUES     | SELECT took FROM typed EXCEPT SELECT took FROM typed WHERE k = 1
+                         | SELECT took, email, count(DISTINCT took) FROM typed GROUP BY 1, 2
+                         | SELECT k, max(ratio), stddev(ratio), array_agg(id ORDER BY ratio) FROM t GROUP BY k
+        WINDOW_VARIANCE  | SELECT id, stddev(ratio) OVER (ORDER BY id) FROM t
+        GROUPING_KEY     | SELECT 1 + 1, count(*) FROM t GROUP BY ROLLUP (1 + 1)
+        GROUPING_KEY     | SELECT k AS a, k AS b, count(*) FROM t GROUP BY a, ROLLUP (b)
+                         | SELECT k AS a, k AS b, count(*) FROM t GROUP BY GROUPING SETS ((a), (k, n), ())
+        GUARDED_SUBQUERY | SELECT id, CASE WHEN n <> 0 THEN (SELECT k FROM u WHERE u.id = 9 / t.n) END FROM t
+                         | SELECT id, CASE WHEN n <> 0 THEN (SELECT k FROM u WHERE u.id = t.n) END FROM t
+        """)
+    void aViewInPostgresDialectNamesItsCorrection(@Nullable PlanCorrection correction, String sql) {
+        assertThat(postgresView(sql).revision().corrections())
+                .isEqualTo(Stream.ofNullable(correction).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"doc", "ratio"})
+    void aCorrectedGroupKeepsTheKeyOfItsView(String column) {
+        PlannedScript script = postgresView("SELECT k, " + column + ", count(*) FROM t GROUP BY 1, 2");
+
+        assertThat(script.sinks().get(0).primaryKey()).containsExactlyInAnyOrder("k", column);
+    }
+
+    private static PlannedScript postgresView(String sql) {
+        return new PostgresView(PostgresView.session(PostgresTables.WITH_TYPED, "UTC"), sql, PostgresTables.WITH_TYPED)
+                .script;
+    }
+
     @Test
     void aLookupRetractsWhatItHasFound() {
         Names names = new Names();

@@ -71,6 +71,12 @@ class PostgresQueriesTest {
         compareListed("types.sql", Long.getLong("oracle.from", 1));
     }
 
+    @Test
+    void guardedExpressionsAgree() throws Exception {
+        session.execute(PostgresView.statement("SET 'millrace.on-error' = 'fail'"));
+        compareListed("guards.sql", Long.getLong("oracle.from", 1));
+    }
+
     private void compareListed(String file, long seed) throws Exception {
         Pattern only = Pattern.compile(System.getProperty("postgres.only", ""));
         Map<Long, String> queries = new TreeMap<>();

@@ -108,11 +108,16 @@ final class PostgresTables {
     }
 
     private static List<Change> changes(InputTable.Stream stream, List<Column> columns, Random random) {
+        return changes(stream, columns, 1, random);
+    }
+
+    /** @param dozens about how many dozen rows remain */
+    static List<Change> changes(InputTable.Stream stream, List<Column> columns, int dozens, Random random) {
         List<Change> changes = new ArrayList<>();
         Map<Integer, List<@Nullable Object>> present = new HashMap<>();
         boolean isLog = stream == InputTable.Stream.CHANGELOG;
-        for (int step = 0; step < (stream == InputTable.Stream.APPEND ? 12 : 30); step++) {
-            int id = stream == InputTable.Stream.APPEND ? step : random.nextInt(14);
+        for (int step = 0; step < dozens * (stream == InputTable.Stream.APPEND ? 12 : 30); step++) {
+            int id = stream == InputTable.Stream.APPEND ? step : random.nextInt(14 * dozens);
             List<@Nullable Object> old = present.remove(id);
             if (old != null && random.nextInt(4) == 0) {
                 changes.add(new Change(id, RowKind.DELETE, old));

@@ -34,7 +34,10 @@ final class PostgresValues {
             Stream<String> elements = text.isEmpty()
                     ? Stream.of()
                     : Stream.of(text.split(",", -1)).map(each -> each.equals("NULL") ? null : each);
-            return type.startsWith("int")
+            if (type.startsWith("float8")) {
+                return elements.map(each -> parse("float8", each)).toArray(Double[]::new);
+            }
+            return type.equals("int[]")
                     ? elements.map(each -> parse("int", each)).toArray(Integer[]::new)
                     : elements.toArray(String[]::new);
         }

@@ -247,11 +247,20 @@ final class VersionChanges {
         if (harms.isEmpty() || command(pipeline, change.wanted()).orElse(null) == OnChange.REBUILD) {
             return new Rebuild(change);
         }
+        StateMapping mapping = change.mapping();
+        boolean canKeepState = mapping != null && !mapping.dropsState() && change.keepStateObstacle(mapping) == null;
+        if (canKeepState && command(pipeline, change.wanted()).orElse(null) == OnChange.KEEP_STATE) {
+            return new Continue(Objects.requireNonNull(mapping));
+        }
+        String keep = canKeepState
+                ? "\nmillrace apply " + pipeline
+                        + " --keep-state   corrects only new input, which is enough if the fault has not met your data"
+                : "";
         return new Wait(new MillraceException(
                 ErrorCode.DATA,
                 "The corrected plan of " + pipeline + " waits for a decision. If it were rebuilt, " + harms.describe(),
                 "Copy the rows that you need, and then run:\nmillrace apply " + pipeline
-                        + " --rebuild   computes what has changed from the input that is left",
+                        + " --rebuild   computes what has changed from the input that is left" + keep,
                 null));
     }
 

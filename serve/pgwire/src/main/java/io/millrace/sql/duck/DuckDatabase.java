@@ -189,6 +189,8 @@ public final class DuckDatabase implements AutoCloseable {
         settings.setProperty("threads", "1"); // none of its own: a query runs on the thread of its session
         settings.setProperty("memory_limit", memoryBytes + "B");
         settings.setProperty("temp_directory", "");
+        // It computes an aggregate below a join, where it can fail for rows that the join removes.
+        settings.setProperty("disabled_optimizers", "partial_aggregate_pushdown");
         settings.setProperty(
                 "disable_database_invalidation", "true"); // a defect that one query meets must not end all others
         for (String off : List.of(

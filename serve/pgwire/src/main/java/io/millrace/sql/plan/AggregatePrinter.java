@@ -57,7 +57,7 @@ final class AggregatePrinter {
                             "LAG",
                             "LEAD" -> function.name() + rest;
                     case "$SUM0" -> "coalesce(sum" + rest + ", 0)";
-                    case "$WELFORD_M2$1" -> "var_pop" + rest + " * count" + rest;
+                    case "$WELFORD_M2$1" -> squaredDeviations(arguments.get(0), distinct, suffix);
                     case "ARRAY_AGG", "FOUND_VALUES" -> "list" + rest;
                     default ->
                         extra(
@@ -68,6 +68,14 @@ final class AggregatePrinter {
                                 suffix);
                 };
         return Representation.cast(sql, call.result().type());
+    }
+
+    /** DuckDB fails for NaN and the infinities, where PostgreSQL gives NaN. */
+    private static String squaredDeviations(String value, String distinct, String suffix) {
+        String isFinite = "isfinite(" + value + ")";
+        String rest = "(" + distinct + "CASE WHEN " + isFinite + " THEN " + value + " END)" + suffix;
+        return "CASE WHEN NOT bool_and(" + isFinite + ")" + suffix + " THEN 'NaN'::DOUBLE ELSE var_pop" + rest
+                + " * count" + rest + " END";
     }
 
     private static String extra(ExtraAggregate function, String distinct, List<String> all, String suffix) {
@@ -86,8 +94,16 @@ final class AggregatePrinter {
                         + arguments + "))";
             case MODE -> "list_mode(list(" + all.get(0) + order + ")" + suffix + ")";
             case CORR, REGR_SLOPE, REGR_INTERCEPT, REGR_R2 -> "nullif(" + plain + ", 'NaN')";
+            case REGR_SXX ->
+                !distinct.isEmpty() ? plain : squaredDeviations(paired(all.get(1), all.get(0)), distinct, suffix);
+            case REGR_SYY ->
+                !distinct.isEmpty() ? plain : squaredDeviations(paired(all.get(0), all.get(1)), distinct, suffix);
             default -> plain;
         };
+    }
+
+    private static String paired(String value, String other) {
+        return "CASE WHEN " + other + " IS NOT NULL THEN " + value + " END";
     }
 
     private static String sortKey(String value, boolean isAscending, boolean nullIsLast) {

@@ -2,6 +2,7 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.postgres.ConversionKernels;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.math.BigDecimal;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
@@ -26,9 +28,12 @@ public final class Casts {
     private final boolean isZoneFixed;
 
     private final UserTypes types;
+    private final Consumer<PlanCorrection> corrections;
     private final Map<Integer, Type> parameterTypes = new HashMap<>();
 
-    public Casts(ZoneId zone, UserTypes types) {
+    /** @param corrections is told where earlier planners made a plan that can give other rows */
+    public Casts(ZoneId zone, UserTypes types, Consumer<PlanCorrection> corrections) {
+        this.corrections = corrections;
         this.types = types;
         this.isZoneFixed = zone.getRules().isFixedOffset();
         int minutes = zone.getRules().getOffset(Instant.EPOCH).getTotalSeconds() / 60;
@@ -49,6 +54,10 @@ public final class Casts {
         return type.kind() == Kind.ARRAY
                 ? zoneFor(type.element())
                 : type.kind() == Kind.TIMESTAMPTZ ? zone : Literals.text("");
+    }
+
+    void note(PlanCorrection correction) {
+        corrections.accept(correction);
     }
 
     UserTypes types() {
@@ -461,25 +470,27 @@ public final class Casts {
                 : pick.apply(values);
     }
 
-    /** As {@link #groupable}, but of any type: it is not shown. */
+    /** A key that is the same exactly for equal values. Unlike {@link #groupable}, it is not meant to be shown. */
     public Value identity(Value value) {
-        return value.type().hasSpellings() ? sortable(value) : groupable(value);
+        return value.kind().hasSortKey() && value.type().hasSpellings() ? sortable(value) : groupable(value);
     }
 
-    /** The value in a form that is equal for equal values, for a group or a set operation. */
+    /** The one value of its type that stands for all that equal this one. */
     public Value groupable(Value given) {
         Value value = resolved(given);
-        Type scalar = value.kind() == Kind.ARRAY ? value.type().element() : value.type();
+        Type scalar = value.type().scalar();
         if (value.kind() == Kind.JSON) {
             throw new Invalid(
                     "Values of type json cannot be compared", "Cast them to jsonb, or extract text with ->>.");
         } else if (value.kind() == Kind.XML || scalar.kind() == Kind.OPAQUE) {
             throw new Invalid("Values of type " + value.type() + " cannot be compared", "Cast them to text.");
-        } else if (scalar.hasSpellings() && scalar.kind() != Kind.INTERVAL) {
-            throw Invalid.unsupported(
-                    "This comparison of values of type " + value.type(),
-                    "Cast them to text; use lower(…) to ignore their case.");
+        } else if (!scalar.hasSpellings() && !scalar.kind().isFloat()) {
+            return value;
         }
-        return value.kind() == Kind.JSONB ? kernel("canonicalJson", value.type(), value) : value;
+        note(PlanCorrection.EQUAL_VALUES);
+        if (value.kind().isFloat()) { // -0 plus 0 is 0
+            return BuiltIns.strict("+", scalar, value, to(Literals.integer(0), scalar));
+        }
+        return kernel(value.kind() == Kind.ARRAY ? "normalValues" : "normalValue", value.type(), value, code(scalar));
     }
 }

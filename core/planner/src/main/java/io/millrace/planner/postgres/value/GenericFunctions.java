@@ -3,6 +3,7 @@ package io.millrace.planner.postgres.value;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.plan.PlanCorrection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,14 +76,14 @@ public final class GenericFunctions {
                             .get(0))
                     .type()
                     .element();
-            if (element.kind().hasSortKey()) {
-                return kernel(
-                        "arrayRemove",
-                        element.array(),
-                        casts.to(a.get(0), element.array()),
-                        a.get(1).isNull()
-                                ? Literals.of(null, element)
-                                : casts.groupable(casts.assigned(a.get(1), element)));
+            if (element.kind().hasSortKey() || element.hasSpellings()) {
+                Value array = casts.to(a.get(0), element.array());
+                Value removed = a.get(1).isNull() ? Literals.of(null, element) : casts.assigned(a.get(1), element);
+                if (!element.hasSpellings() || removed.isNull()) {
+                    return kernel("arrayRemove", element.array(), array, removed);
+                }
+                casts.note(PlanCorrection.EQUAL_VALUES);
+                return kernel("withoutValue", element.array(), array, removed, casts.code(element));
             }
             List<Value> both = operators.elementAndArray(a.get(1), a.get(0));
             return kernel("arrayRemove", both.get(1).type(), both.get(1), both.get(0));

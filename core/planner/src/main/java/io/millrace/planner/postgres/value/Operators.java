@@ -10,9 +10,14 @@ import static io.millrace.optimizer.logical.Scalars.operator;
 import static io.millrace.optimizer.logical.Scalars.or;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.optimizer.logical.Scalars;
+import io.millrace.plan.PlanCorrection;
+import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.postgres.Kernel;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -22,12 +27,17 @@ import org.jspecify.annotations.Nullable;
 public final class Operators {
     public static final Set<String> COMPARISONS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
+    private static final String FLOAT_KEY = "floatSortKey";
     private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/", "%");
     private static final Set<String> JSON_ACCESS = Set.of("->", "->>", "#>", "#>>");
 
     private final Casts casts;
 
-    public Operators(Casts casts) {
+    private final boolean ordersNan;
+
+    /** @param ordersNan whether the executor itself compares floating-point numbers as PostgreSQL does. The engine follows IEEE 754 */
+    public Operators(Casts casts, boolean ordersNan) {
+        this.ordersNan = ordersNan;
         this.casts = casts;
     }
 
@@ -121,6 +131,8 @@ public final class Operators {
             return Literals.of(null, Type.BOOL);
         } else if (first.kind() == Kind.INTERVAL) {
             return TimeOperators.compare(casts, symbol, first, second);
+        } else if (first.kind().isFloat()) {
+            return BuiltIns.strict(symbol, Type.BOOL, floatOperands(symbol, operands));
         } else if (first.kind().hasSortKey()) {
             boolean isEquality = symbol.equals("=") || symbol.equals("<>");
             return BuiltIns.strict(
@@ -150,6 +162,35 @@ public final class Operators {
         }
         return BuiltIns.strict(
                 symbol, Type.BOOL, symbol.equals("=") && first.kind().isInteger() ? casts.unified(operands) : operands);
+    }
+
+    /** IEEE 754 differs only if the side that is said to be greater can be NaN; for an equality, if both can. */
+    private List<Value> floatOperands(String symbol, List<Value> operands) {
+        List<Value> greater =
+                switch (symbol) {
+                    case ">", ">=" -> operands.subList(0, 1);
+                    case "<", "<=" -> operands.subList(1, 2);
+                    default -> operands;
+                };
+        if (ordersNan
+                || greater.stream()
+                        .anyMatch(
+                                each -> each.value() instanceof Number number && !Double.isNaN(number.doubleValue()))) {
+            return operands;
+        }
+        casts.note(PlanCorrection.NAN_COMPARISON);
+        return map(operands, each -> kernel(FLOAT_KEY, Type.INT8, each));
+    }
+
+    /** An equality of floating-point numbers in terms of the numbers themselves, which a lookup by key needs. Any other condition stays. */
+    public static Expression withoutFloatKeys(Expression condition) {
+        Optional<Kernel> key = Optional.of(Kernel.of(FLOAT_KEY, Type.INT8.flink()));
+        return operator(condition).equals("=")
+                        && Scalars.children(condition).stream()
+                                .allMatch(side -> side instanceof Call call
+                                        && Kernel.of(call.function()).equals(key))
+                ? Scalars.mapChildren(condition, side -> operand(side, 0))
+                : condition;
     }
 
     /** The first pair that is not equal decides. */
@@ -216,6 +257,9 @@ public final class Operators {
 
     private Value distinct(Value left, Value right) {
         List<Value> operands = casts.unified(comparable(left, right));
+        if (operands.get(0).kind().isFloat()) {
+            operands = floatOperands("=", operands);
+        }
         if (isPlain(operands.get(0).kind()) || operands.get(0).kind() == Kind.ENUM) {
             return not(BuiltIns.test("IS NOT DISTINCT FROM", operands.get(0), operands.get(1)));
         }

@@ -39,7 +39,9 @@ public final class TimeOperators {
             return kernel("dateAndTime", Type.timestamp(Kind.TIMESTAMP, 3), left, right);
         } else if (!isSum && a.convertsTo(Kind.TIMESTAMPTZ) && b.convertsTo(Kind.TIMESTAMPTZ)) {
             return difference(casts.ofOneKind(List.of(left, right)));
-        } else if (!b.convertsTo(Kind.INTERVAL) || (a == Kind.DATE && b == Kind.UNKNOWN)) {
+        } else if (!(a.isDateOrTimestamp() || a.convertsTo(Kind.INTERVAL))
+                || !b.convertsTo(Kind.INTERVAL)
+                || (a == Kind.DATE && b == Kind.UNKNOWN)) {
             return null;
         }
         Value interval = isSum
@@ -48,9 +50,7 @@ public final class TimeOperators {
         if (a.isDateOrTimestamp()) {
             return sum(casts, a == Kind.DATE ? casts.to(left, Kind.TIMESTAMP) : left, interval);
         }
-        return a.convertsTo(Kind.INTERVAL)
-                ? kernel("intervalAdd", Type.INTERVAL, casts.to(left, Kind.INTERVAL), interval)
-                : null;
+        return kernel("intervalAdd", Type.INTERVAL, casts.to(left, Kind.INTERVAL), interval);
     }
 
     private static Value difference(List<Value> operands) {

@@ -150,9 +150,16 @@ public record Type(Kind kind, LogicalType logical) {
         return kind.isScalar() && !kind.isNamed() ? of(kind) : this;
     }
 
-    /** See {@link TextType#hasSpellings}. */
+    /** Whether equal values can be stored as different texts, each of which has to be shown as it is. */
     public boolean hasSpellings() {
-        return kind.hasSortKey() && stored().hasSpellings();
+        Type scalar = scalar();
+        return scalar.kind == Kind.JSONB
+                || (scalar.kind.hasSortKey() && scalar.stored().hasSpellings());
+    }
+
+    /** Itself, or that of an array's elements. */
+    public Type scalar() {
+        return kind == Kind.ARRAY ? element() : this;
     }
 
     public Type array() {
