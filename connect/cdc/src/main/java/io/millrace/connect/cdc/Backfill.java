@@ -8,57 +8,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.apache.kafka.connect.data.Struct;
-import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads, beside a stream's log, the rows that the log does not have: by a copy of some tables, or from the rest of a former stream's log.
  * {@link StreamTable} explains why no lock or common snapshot is needed. Used by the stream's thread.
  */
-final class Backfill implements AutoCloseable {
+abstract class Backfill implements AutoCloseable {
     /** A copy resumes with a new query when remembering the log's changes takes more than this. */
     private static final long MAX_CHANGED_BYTES = 64L << 20;
 
-    private final StreamState state;
-    private final SqlDialect dialect;
+    final Context context;
     private final List<StreamTable> tables;
-    private final ChangeRouter router;
-    private final DebeziumReader reader;
-    private final UnscannedTables unscanned;
-    private final boolean isResumable;
-    private final @Nullable Drain drain;
-
-    /** @param until the position in the former stream's log up to which it is read */
-    private record Drain(Catalog catalog, LogCursor cursor, long until) {}
 
     /** What all backfills of a stream need. */
     record Context(Database database, Catalog catalog, StreamState state, TableChecks checks, Runnable onRecords) {}
 
-    private Backfill(Context context, List<StreamTable> tables, Map<String, String> config, @Nullable Drain drain) {
-        this.state = context.state();
-        this.dialect = context.database().dialect();
+    Backfill(Context context, List<StreamTable> tables) {
+        this.context = context;
         this.tables = tables;
-        this.router = new ChangeRouter(state, context.checks(), context.catalog(), tables, this);
-        this.isResumable = drain == null && CopyByKey.isResumable(config);
-        this.drain = drain;
-        this.unscanned = unscanned(config, drain == null ? tables : List.of());
-        tables.forEach(table -> table.setBackfill(this));
-        this.reader = new DebeziumReader(
-                context.database().connector(),
-                config,
-                drain == null ? null : drain.cursor().offset(),
-                context.onRecords());
-    }
-
-    /** The tables of the database that a copy with these settings has to read. */
-    static UnscannedTables unscanned(Map<String, String> config, List<StreamTable> tables) {
-        return new UnscannedTables(
-                config.containsKey("snapshot.include.collection.list")
-                        ? List.of()
-                        : tables.stream()
-                                .flatMap(table -> table.sourceNames().stream())
-                                .toList());
     }
 
     /** Equal for tables that can be copied together. */
@@ -75,11 +43,11 @@ final class Backfill implements AutoCloseable {
         return config;
     }
 
-    /** @param tables they have equal {@link #copyConfig}s, and no table of the database in common */
-    static Backfill copy(Context context, List<StreamTable> tables) {
+    /** The {@link #settings} for the rows that have not been copied yet. */
+    static Map<String, String> resumedSettings(Context context, List<StreamTable> tables) {
         Map<String, List<String>> after = new HashMap<>();
         tables.forEach(table -> after.putAll(Objects.requireNonNull(table.copy).after()));
-        return new Backfill(context, tables, CopyByKey.resumed(settings(context, tables), after), null);
+        return CopyByKey.resumed(settings(context, tables), after);
     }
 
     /** Debezium's settings for a copy of the tables from their beginning. */
@@ -102,78 +70,27 @@ final class Backfill implements AutoCloseable {
         return config;
     }
 
-    static Backfill drain(Context context, StreamTable table) throws Exception {
-        StreamTable.Former former = Objects.requireNonNull(table.former);
-        Map<String, String> config =
-                context.database().logConfig(context.catalog(), former.names(), List.of(table.selection), table.topic);
-        config.put(DatabaseOptions.SERVER_ID_SETTING, Database.serverId(table.topic));
-        Catalog old = context.database().connect(former.names());
-        try {
-            LogCursor cursor = old.cursor(former.offset());
-            long until = old.markLog(0);
-            cursor.await(until);
-            return new Backfill(context, List.of(table), config, new Drain(old, cursor, until));
-        } catch (SQLException | RuntimeException e) {
-            old.close();
-            throw e;
-        }
-    }
-
     /** The tables that it still backfills. */
     List<StreamTable> tables() {
-        return tables.stream().filter(router::isActive).toList();
+        return tables.stream().filter(table -> equals(table.backfill)).toList();
     }
 
-    /** @throws Exception what Debezium has failed with */
-    List<SourceRecord> take() throws Exception {
-        List<SourceRecord> records = reader.take();
-        records.forEach(unscanned::check);
-        return records;
-    }
+    /**
+     * Takes what has been read, without waiting; returns whether there is anything to {@link #apply}.
+     *
+     * @throws Exception if reading has failed, which affects only these tables
+     */
+    abstract boolean fetch() throws Exception;
 
-    void apply(List<SourceRecord> records) throws Exception {
-        Map<String, Struct> lastRows = new HashMap<>();
-        boolean isComplete = false;
-        router.applyUnread(reader.takeUnread());
-        for (SourceRecord record : records) {
-            RecordKind kind = RecordKind.of(record);
-            if (drain == null) {
-                isComplete = kind == RecordKind.COPY_END;
-            } else if (drain.cursor().advance(record, kind)) {
-                router.endTransaction();
-                isComplete = drain.cursor().position() >= drain.until();
-            }
-            if (isComplete) {
-                break;
-            } else if (drain == null || !drain.cursor().isReplaying()) {
-                router.apply(record, kind);
-            }
-            if (kind == RecordKind.ROW && drain == null) {
-                Struct change = (Struct) record.value();
-                String name = ChangeRecords.table(change.getStruct("source"));
-                lastRows.put(name, change.getStruct("after"));
-                router.targets(name).forEach(table -> table.copiedRows++);
-            }
-        }
-        for (StreamTable table : tables()) {
-            table.backfillFailure = null;
-            if (isComplete) {
-                finish(table);
-            } else if (isResumable) {
-                notePlace(table, lastRows);
-            }
-        }
-    }
+    abstract void apply() throws Exception;
 
-    private void notePlace(StreamTable table, Map<String, Struct> lastRows) {
+    /** Records where the copy of one of the database's tables resumes; a null key keeps the previous place. */
+    static void notePlace(StreamTable table, String source, @Nullable List<String> key) {
         StreamTable.Copy copy = Objects.requireNonNull(table.copy);
         Map<String, List<String>> after = new HashMap<>(copy.after());
-        lastRows.forEach((name, row) -> {
-            List<String> key = table.matches(name) ? router.form().sqlKey(table, row, dialect) : null;
-            if (key != null) {
-                after.put(name, key);
-            }
-        });
+        if (key != null) {
+            after.put(source, key);
+        }
         table.copy = new StreamTable.Copy(copy.start(), after, copy.wasEmpty());
         if (!after.equals(copy.after()) && table.changedBytes() > MAX_CHANGED_BYTES) {
             table.setBackfill(null);
@@ -181,7 +98,8 @@ final class Backfill implements AutoCloseable {
     }
 
     /** Deletes the rows that neither the copy nor the log has written. */
-    private void finish(StreamTable table) throws InterruptedException {
+    void finish(StreamTable table) throws InterruptedException {
+        StreamState state = context.state();
         StreamTable.Copy copy = table.copy;
         if (copy != null && table.keyless == null) {
             state.write(false);
@@ -195,11 +113,5 @@ final class Backfill implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         tables().forEach(table -> table.setBackfill(null));
-        reader.stop();
-        router.close();
-        if (drain != null) {
-            reader.close();
-            drain.catalog().close();
-        }
     }
 }

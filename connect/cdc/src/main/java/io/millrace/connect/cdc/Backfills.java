@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.connect.source.SourceRecord;
 
 /** Starts the {@link Backfill}s that the tables of a stream need, and tries those again that fail. Used by the stream's thread. */
 final class Backfills implements AutoCloseable {
@@ -34,10 +33,13 @@ final class Backfills implements AutoCloseable {
         due.removeIf(table -> table.backfill != null || System.nanoTime() - table.backfillDueNanos < 0);
         while (!due.isEmpty() && running.size() < MAX_RUNNING) {
             StreamTable first = due.remove(0);
-            running.add(
-                    first.phase() == Phase.DRAINING
-                            ? Backfill.drain(context, first)
-                            : Backfill.copy(context, batch(first, due)));
+            if (first.phase() == Phase.DRAINING) {
+                running.add(DebeziumBackfill.drain(context, first));
+            } else if (PostgresCopy.supports(Backfill.copyConfig(first))) {
+                running.add(new PostgresBackfill(context, first));
+            } else {
+                running.add(DebeziumBackfill.copy(context, batch(first, due)));
+            }
         }
     }
 
@@ -62,11 +64,10 @@ final class Backfills implements AutoCloseable {
     boolean apply() throws Exception {
         boolean hasRecords = false;
         for (Backfill backfill : List.copyOf(running)) {
-            List<SourceRecord> records = take(backfill);
-            hasRecords |= !records.isEmpty();
             try {
-                if (!records.isEmpty()) {
-                    backfill.apply(records);
+                if (fetch(backfill)) {
+                    hasRecords = true;
+                    backfill.apply();
                 }
             } catch (LogLostException e) {
                 backfill.tables().forEach(table -> context.checks().startOver(table, e.reason()));
@@ -79,13 +80,13 @@ final class Backfills implements AutoCloseable {
         return hasRecords;
     }
 
-    private List<SourceRecord> take(Backfill backfill) {
+    private boolean fetch(Backfill backfill) {
         try {
-            return backfill.take();
+            return backfill.fetch();
         } catch (Exception e) {
             backfill.tables().forEach(table -> fail(table, e));
             context.checks().inspectSoon();
-            return List.of();
+            return false;
         }
     }
 

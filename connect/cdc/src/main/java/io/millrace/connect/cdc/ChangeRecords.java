@@ -11,7 +11,6 @@ import io.debezium.time.MicroDuration;
 import io.millrace.base.Json;
 import io.millrace.connect.cdc.SourceTable.RowIdentity;
 import io.millrace.connect.feed.FeedEvent;
-import io.millrace.connect.feed.FeedStream;
 import io.millrace.data.Limits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeRecords {
     static final String DATABASE = "database_name";
-    private static final String SCHEMA = "schema_name";
-    private static final String TABLE = "table_name";
+    static final String SCHEMA = "schema_name";
+    static final String TABLE = "table_name";
 
     /** What Debezium gives for a long value that PostgreSQL left out of its log, because the update did not touch it. */
     static final String UNAVAILABLE = "__debezium_unavailable_value";
@@ -58,7 +57,7 @@ final class ChangeRecords {
     private static final int DIGEST_BYTES = 18;
 
     /** Leaves room for the key and the headers. */
-    private static final int MAX_ROW_BYTES = Limits.MAX_EVENT_BYTES - (64 << 10);
+    static final int MAX_ROW_BYTES = Limits.MAX_EVENT_BYTES - (64 << 10);
 
     /** The columns with METADATA, as in Flink CDC, by Debezium's names for them in {@code source}. */
     private static final Map<String, String> METADATA = Map.of("db", DATABASE, "schema", SCHEMA, "table", TABLE);
@@ -68,7 +67,8 @@ final class ChangeRecords {
     private static final Pattern INTERVAL =
             Pattern.compile("P(-?\\d+)Y(-?\\d+)M(-?\\d+)DT(-?\\d+)H(-?\\d+)M(-?[\\d.]+)S");
 
-    private final DatabaseJson form = new DatabaseJson();
+    private static final DatabaseJson FORM = new DatabaseJson();
+
     private final Catalog catalog;
 
     /** Null if no values are omitted, or the rows are those of a backfill, which may be newer than the log. */
@@ -130,10 +130,14 @@ final class ChangeRecords {
         }
         table.countPlaces(row);
         byte[] bytes = JSON.writeValueAsBytes(row);
+        return describe(table, change, digest(table(change.getStruct("source")), bytes), bytes);
+    }
+
+    /** Identifies a row of a table without a key. */
+    static byte[] digest(String source, byte[] row) {
         MessageDigest digest = KeyRanges.sha256();
-        digest.update(table(change.getStruct("source")).getBytes(StandardCharsets.UTF_8));
-        return describe(
-                table, change, Base64.getUrlEncoder().encode(Arrays.copyOf(digest.digest(bytes), DIGEST_BYTES)), bytes);
+        digest.update(source.getBytes(StandardCharsets.UTF_8));
+        return Base64.getUrlEncoder().encode(Arrays.copyOf(digest.digest(row), DIGEST_BYTES));
     }
 
     /** Like {@link #events}, for a table whose key is not unique within a transaction. */
@@ -182,16 +186,14 @@ final class ChangeRecords {
 
     private static FeedEvent describe(StreamTable table, Struct change, byte[] key, byte @Nullable [] row) {
         Struct source = change.getStruct("source");
-        Map<String, String> headers = new HashMap<>();
+        Map<String, String> headers = new HashMap<>(table.headers());
         METADATA.forEach((name, header) -> {
             String text = text(source, name);
             if (text != null) {
                 headers.put(header, text);
             }
         });
-        if (table.copy != null && table.copy.wasEmpty()) {
-            headers.put(FeedStream.FIRST_COPY, "");
-        }
+
         return new FeedEvent(key, row, timeMillis(change), headers);
     }
 
@@ -207,15 +209,16 @@ final class ChangeRecords {
         return key;
     }
 
-    private JsonNode value(StreamTable table, Struct row, Field column) {
+    private static JsonNode value(StreamTable table, Struct row, Field column) {
+        return value(row, column, table.inspection != null && table.inspection.hasNumericIntervals());
+    }
+
+    static JsonNode value(Struct row, Field column, boolean hasNumericIntervals) {
         Object value = row.getWithoutDefault(column.name());
-        if (value != null
-                && Interval.SCHEMA_NAME.equals(column.schema().name())
-                && table.inspection != null
-                && table.inspection.hasNumericIntervals()) {
+        if (value != null && Interval.SCHEMA_NAME.equals(column.schema().name()) && hasNumericIntervals) {
             return micros(value.toString());
         }
-        return form.of(column.schema(), value);
+        return FORM.of(column.schema(), value);
     }
 
     /** As Debezium computes it; its own setting would apply to all tables of the stream. */
@@ -321,7 +324,7 @@ final class ChangeRecords {
             Map<String, String> parameters =
                     field == null ? null : field.schema().parameters();
             String type = parameters == null ? null : parameters.get("__debezium.source.column.type");
-            String value = field == null ? null : dialect.of(type, form.of(field.schema(), row.get(column)));
+            String value = field == null ? null : dialect.of(type, FORM.of(field.schema(), row.get(column)));
             if (value == null) {
                 return null;
             }

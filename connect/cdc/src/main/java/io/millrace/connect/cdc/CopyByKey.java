@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The query by which Debezium copies a table: in the order of the key, so that a copy can go on behind any row. Debezium finds it by its
+ * The query that copies a table: in the order of the key, so that a copy can go on behind any row. Debezium finds it by its
  * name, as a service.
  */
 public final class CopyByKey implements SnapshotQuery {
@@ -42,6 +42,7 @@ public final class CopyByKey implements SnapshotQuery {
         config.put("notification.enabled.channels", "sink"); // a record then says that the copy is complete
         config.put("notification.sink.topic.name", "notes");
         config.put(DatabaseOptions.HEARTBEAT_SETTING, "0");
+        DatabaseOptions.limitSnapshotMemory(config);
         config.putIfAbsent("snapshot.query.mode", "custom");
         config.putIfAbsent("snapshot.query.mode.custom.name", NAME);
         config.putIfAbsent("column.propagate.source.type", ".*"); // see SqlDialect
@@ -85,10 +86,15 @@ public final class CopyByKey implements SnapshotQuery {
     /** Whether a copy reads rows in the order of their key, and nothing else of its configuration decides how. */
     static boolean isResumable(Map<String, String> config) {
         return Boolean.parseBoolean(config.get(DatabaseOptions.ORDERED_COPY))
-                && "custom".equals(config.get("snapshot.query.mode"))
-                && NAME.equals(config.get("snapshot.query.mode.custom.name"))
+                && isUsedBy(config)
                 && "1".equals(config.getOrDefault("snapshot.max.threads", "1"))
                 && config.keySet().stream().noneMatch(key -> key.startsWith("snapshot.select.statement.overrides"));
+    }
+
+    /** Whether the user has not chosen another query. */
+    static boolean isUsedBy(Map<String, String> config) {
+        return config.getOrDefault("snapshot.query.mode", "custom").equals("custom")
+                && config.getOrDefault("snapshot.query.mode.custom.name", NAME).equals(NAME);
     }
 
     private static String text(Object value) {

@@ -70,7 +70,21 @@ final class DatabaseOptions {
 
     private static final String DEBEZIUM = "debezium.";
 
+    private static final String POLL_SETTING = "poll.interval.ms";
+    private static final String POLL_MILLIS = "100";
+    private static final String QUEUE_SETTING = "max.queue.size.in.bytes";
+    private static final String QUEUE_BYTES = Long.toString(4L * Limits.MAX_EVENT_BYTES);
+
     private DatabaseOptions() {}
+
+    /**
+     * Bounds the rows that a snapshot holds in bytes, unless the user has set these limits. The drivers of MySQL and MariaDB stream rows one at a
+     * time. A poll keeps draining Debezium's queue for its whole interval, so the queue only limits a batch if that is short.
+     */
+    static void limitSnapshotMemory(Map<String, String> config) {
+        config.replace(QUEUE_SETTING, QUEUE_BYTES, Integer.toString(4 << 20));
+        config.replace(POLL_SETTING, POLL_MILLIS, "5");
+    }
 
     static ConfigOption<String> text(String key) {
         return ConfigOptions.key(key).stringType().noDefaultValue();
@@ -100,11 +114,11 @@ final class DatabaseOptions {
         config.put("database.password", options.get(PASSWORD));
         config.put("topic.prefix", "millrace");
         config.put("name", options.table().name());
-        config.put("poll.interval.ms", "100");
+        config.put(POLL_SETTING, POLL_MILLIS);
         config.put(HEARTBEAT_SETTING, Long.toString(options.get(HEARTBEAT).toMillis()));
         // a database that restarts is back sooner than in 10 s
         config.put("retriable.restart.connector.wait.ms", "1000");
-        config.put("max.queue.size.in.bytes", Long.toString(4L * Limits.MAX_EVENT_BYTES));
+        config.put(QUEUE_SETTING, QUEUE_BYTES);
         config.put("tombstones.on.delete", "false");
         config.put("skipped.operations", "none"); // not TRUNCATE either
         config.put("decimal.handling.mode", "string");

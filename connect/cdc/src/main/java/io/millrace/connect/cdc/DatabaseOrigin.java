@@ -187,7 +187,10 @@ final class DatabaseOrigin implements FeedOrigin {
         try {
             boolean isComplete = false;
             while (!isComplete) {
-                isComplete = query(start, CopyByKey.resumed(config, after), after, rows, pace);
+                Map<String, String> rest = CopyByKey.resumed(config, after);
+                isComplete = PostgresCopy.supports(config)
+                        ? copy(start, rest, after, rows, pace)
+                        : query(start, rest, after, rows, pace);
             }
         } catch (InterruptedException | MillraceException e) {
             throw e;
@@ -252,7 +255,7 @@ final class DatabaseOrigin implements FeedOrigin {
             RowPace pace)
             throws Exception {
         boolean canResume = CopyByKey.isResumable(config);
-        UnscannedTables unscanned = Backfill.unscanned(config, List.of(start.table()));
+        UnscannedTables unscanned = DebeziumBackfill.unscanned(config, List.of(start.table()));
         Semaphore hasRecords = new Semaphore(0);
         long endNanos = System.nanoTime() + QUERY_TIME.toNanos();
         try (DebeziumReader reader =
@@ -293,6 +296,39 @@ final class DatabaseOrigin implements FeedOrigin {
                     return false;
                 } else if (records.isEmpty()) {
                     var unused = hasRecords.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+                }
+            }
+        }
+    }
+
+    /** Like {@link #query}, with a {@link PostgresCopy}. */
+    private static boolean copy(
+            Start start,
+            Map<String, String> config,
+            Map<String, List<String>> after,
+            BiConsumer<byte[], byte[]> rows,
+            RowPace pace)
+            throws Exception {
+        boolean canResume = CopyByKey.isResumable(config);
+        Semaphore hasRows = new Semaphore(0);
+        long endNanos = System.nanoTime() + QUERY_TIME.toNanos();
+        try (PostgresCopy copy = new PostgresCopy(start.table(), config, hasRows::release)) {
+            while (true) {
+                hasRows.acquire();
+                PostgresCopy.Rows batch = Objects.requireNonNull(copy.take());
+                for (FeedEvent event : batch.events()) {
+                    rows.accept(Objects.requireNonNull(event.key()), Objects.requireNonNull(event.value()));
+                }
+                pace.throttle(batch.events().size());
+                List<String> key = batch.lastKey();
+                canResume &= key != null || batch.events().isEmpty();
+                if (batch.isLast()) {
+                    return true;
+                } else if (canResume && key != null) {
+                    after.put(batch.source(), key);
+                    if (System.nanoTime() - endNanos > 0) {
+                        return false;
+                    }
                 }
             }
         }

@@ -144,7 +144,7 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
 
     /** The copy has a {@link java.sql.Date}, whose fields in the default calendar are those that the server sent. */
     @SuppressWarnings("JavaUtilDate")
-    private static @Nullable String date(@Nullable Object value) {
+    static @Nullable String date(@Nullable Object value) {
         if (value instanceof LocalDate date) {
             return date(date.getYear(), date.getMonthValue(), date.getDayOfMonth());
         } else if (value instanceof java.sql.Date date) {

@@ -30,6 +30,10 @@ enum SqlDialect {
         @Override
         @Nullable
         String literal(String type, JsonNode value) {
+            // Infinity is stored as the year 1 or 9999, and ISO 8601 writes the years beyond them differently.
+            if (type.matches("DATE|TIMESTAMP(TZ)?") && !value.asText().matches("(?!000[01]|9999)\\d{4}-.*")) {
+                return null;
+            }
             return EXACT.contains(type) ? "'" + value.asText().replace("'", "''") + "'" : null;
         }
     },

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.connect.cdc.Catalog.Inspection;
 import io.millrace.connect.cdc.SourceTable.RowIdentity;
 import io.millrace.connect.feed.FeedEvent;
+import io.millrace.connect.feed.FeedStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -253,12 +254,20 @@ final class StreamTable {
 
     void countPlaces(ObjectNode row) {
         for (String column : freeScales) {
-            int count = Conversions.places(row.path(column));
-            if (count > places.getOrDefault(column, 0)) {
-                places = new TreeMap<>(places);
-                places.put(column, count);
-            }
+            countPlaces(column, Conversions.places(row.path(column)));
         }
+    }
+
+    void countPlaces(String column, int count) {
+        if (count > places.getOrDefault(column, 0)) {
+            places = new TreeMap<>(places);
+            places.put(column, count);
+        }
+    }
+
+    /** The headers that its events get at present, besides those that name their table. */
+    Map<String, String> headers() {
+        return copy != null && copy.wasEmpty() ? Map.of(FeedStream.FIRST_COPY, "") : Map.of();
     }
 
     /** Frees what it keeps for a running stream. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.connect.Connector;
+import io.millrace.connect.feed.FeedStream;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
@@ -21,9 +22,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.VarCharType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -40,6 +41,7 @@ final class FollowedTable implements AutoCloseable {
     private final Set<String> wentBack = new TreeSet<>();
     private final Queue<ConsumerRecord<byte[], byte[]>> unapplied = new ArrayDeque<>();
     private final TopicPartition partition;
+    private final Map<String, String> records = new HashMap<>();
     private int events;
 
     private FollowedTable(Source source, KafkaConsumer<byte[], byte[]> log) {
@@ -54,7 +56,9 @@ final class FollowedTable implements AutoCloseable {
         Map<String, String> all = new HashMap<>(options);
         all.put("connector", connector.identifier());
         all.put("properties.bootstrap.servers", servers);
-        LogicalType[] types = key.stream().map(column -> new BigIntType(false)).toArray(LogicalType[]::new);
+        LogicalType[] types = key.stream()
+                .map(column -> new VarCharType(false, VarCharType.MAX_LENGTH))
+                .toArray(LogicalType[]::new);
         RowType type = RowType.of(false, types, key.toArray(String[]::new));
         TableDefinition definition = new TableDefinition("`c`.`d`.`" + table + "`", table, type, key, List.of(), all);
         Source source = connector.createSource(
@@ -114,7 +118,14 @@ final class FollowedTable implements AutoCloseable {
             }
             if (event.value() == null) {
                 rows.remove(changed);
+                records.remove(changed);
             } else {
+                Map<String, String> headers = new TreeMap<>();
+                event.headers()
+                        .forEach(header ->
+                                headers.put(header.key(), new String(header.value(), StandardCharsets.UTF_8)));
+                headers.remove(FeedStream.FIRST_COPY);
+                records.put(changed, new String(event.value(), StandardCharsets.UTF_8) + headers);
                 rows.put(changed, JSON.readValue(event.value(), new TypeReference<>() {}));
             }
         }
@@ -126,6 +137,16 @@ final class FollowedTable implements AutoCloseable {
                 wentBack.add(key);
             }
         });
+    }
+
+    /** Waits for a number of rows; returns the exact text and the headers of each, by the text of its key. */
+    Map<String, String> awaitRecords(int count) throws Exception {
+        Await.until(count + " rows", () -> {
+            read();
+            assertThat(String.valueOf(source.problem())).doesNotContain("could not be copied", "retrying");
+            return records.size() == count;
+        });
+        return Map.copyOf(records);
     }
 
     /** How many events the log has had. */

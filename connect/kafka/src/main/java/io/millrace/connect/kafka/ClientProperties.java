@@ -43,10 +43,12 @@ final class ClientProperties {
     private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "[::1]");
 
     private final Map<String, String> given;
+    private final String clientId;
     private final KafkaClients clients;
 
     private ClientProperties(Map<String, String> given, String clientId) {
         this.given = BrokerLogins.into(given);
+        this.clientId = clientId;
         Map<String, String> forKafka = new HashMap<>(this.given);
         forKafka.keySet().removeAll(FLINKS);
         forKafka.remove(MovedKeys.PROPERTY);
@@ -212,6 +214,13 @@ final class ClientProperties {
         String acknowledgements = given.getOrDefault(ProducerConfig.ACKS_CONFIG, "all");
         return (acknowledgements.equals("all") || acknowledgements.equals("-1"))
                 && Boolean.parseBoolean(given.getOrDefault(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, "true"));
+    }
+
+    /** These properties, with a compression unless the table has chosen one. */
+    ClientProperties withDefaultCompression(String codec) {
+        Map<String, String> all = new HashMap<>(given);
+        all.putIfAbsent(ProducerConfig.COMPRESSION_TYPE_CONFIG, codec);
+        return new ClientProperties(all, clientId);
     }
 
     boolean compresses() {

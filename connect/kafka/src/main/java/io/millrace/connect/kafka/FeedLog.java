@@ -48,7 +48,9 @@ final class FeedLog implements FeedOutput, AutoCloseable {
         boolean isKeyed = topic.configs()
                 .getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
                 .contains("compact");
-        this.writer = new FeedWriter(feed.writer(), table, isKeyed, properties);
+        // The rows of a database repeat their column names and headers, and are kept for good.
+        ClientProperties ofWriter = feed.stream() == null ? properties : properties.withDefaultCompression("lz4");
+        this.writer = new FeedWriter(feed.writer(), table, isKeyed, ofWriter);
     }
 
     /**

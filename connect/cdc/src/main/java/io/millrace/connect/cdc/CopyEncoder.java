@@ -1,0 +1,136 @@
+package io.millrace.connect.cdc;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.node.NullNode;
+import io.millrace.base.Json;
+import io.millrace.connect.feed.FeedEvent;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the tuples of one binary {@code COPY} into batches of events. Used by one thread. */
+final class CopyEncoder {
+    private static final int EVENT_OVERHEAD_BYTES = 100;
+
+    private final PostgresCopy.Request request;
+    private final List<Column> columns;
+    private final String source;
+    private final Map<String, String> headers;
+    private final long timeMillis;
+    private final JsonNode[] values;
+    private final int[] key;
+    private final int[] freeScales;
+    private final ByteArrayBuilder buffer = new ByteArrayBuilder();
+    private final JsonGenerator json;
+    private final SerializerProvider serializers = Json.mapper().getSerializerProviderInstance();
+    private final Map<String, Integer> places = new HashMap<>();
+    private int[] written;
+    private List<FeedEvent> events = new ArrayList<>();
+    private long bytes;
+
+    /**
+     * A column of the query.
+     *
+     * @param type its name in {@code pg_type}
+     */
+    record Column(String name, String type, String expression, BinaryValues.Decoder decoder) {}
+
+    /** @param columns they include the key, unless the table has none */
+    CopyEncoder(PostgresCopy.Request request, List<Column> columns, Map<String, String> headers, long timeMillis)
+            throws IOException {
+        this.request = request;
+        this.columns = columns;
+        this.source = ChangeRecords.table(headers);
+        this.headers = Map.copyOf(headers);
+        this.timeMillis = timeMillis;
+        List<String> all = columns.stream().map(Column::name).toList();
+        this.values = new JsonNode[all.size()];
+        this.key = request.key().stream().mapToInt(all::indexOf).toArray();
+        this.freeScales = indexes(Conversions.withFreeScale(request.inspection().tables()));
+        this.written = indexes(all);
+        this.json = Json.mapper().createGenerator(buffer).setRootValueSeparator(null);
+    }
+
+    private int[] indexes(Collection<String> wanted) {
+        return IntStream.range(0, columns.size())
+                .filter(i -> wanted.contains(columns.get(i).name()))
+                .toArray();
+    }
+
+    /** @param tuple for each column, a length and as many bytes, or -1 for NULL */
+    void add(ByteBuffer tuple) throws IOException {
+        for (int i = 0; i < values.length; i++) {
+            int length = tuple.getInt();
+            int end = tuple.position() + Math.max(0, length);
+            values[i] = length < 0
+                    ? NullNode.getInstance()
+                    : columns.get(i).decoder().decode(tuple.limit(end));
+            tuple.clear().position(end);
+        }
+        for (int i : freeScales) {
+            places.merge(columns.get(i).name(), Conversions.places(values[i]), Math::max);
+        }
+        byte[] row = object(written);
+        if (row.length > ChangeRecords.MAX_ROW_BYTES && key.length > 0) {
+            written = indexes(request.selection().columns());
+            row = object(written);
+        }
+        byte[] keyBytes = key.length > 0 ? object(key) : ChangeRecords.digest(source, row);
+        events.add(new FeedEvent(keyBytes, row, timeMillis, headers));
+        bytes += EVENT_OVERHEAD_BYTES + keyBytes.length + row.length;
+    }
+
+    private byte[] object(int[] fields) throws IOException {
+        buffer.reset();
+        json.writeStartObject();
+        for (int i : fields) {
+            json.writeFieldName(columns.get(i).name());
+            values[i].serialize(json, serializers);
+        }
+        json.writeEndObject();
+        json.flush();
+        return buffer.toByteArray();
+    }
+
+    int rows() {
+        return events.size();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** Removes the events that were added since the last call. */
+    PostgresCopy.Rows take(boolean isLast) {
+        Set<String> lacking = new HashSet<>(request.columns());
+        IntStream.of(written).forEach(i -> lacking.remove(columns.get(i).name()));
+        PostgresCopy.Rows rows = new PostgresCopy.Rows(
+                source, events, lacking, Map.copyOf(places), events.isEmpty() ? null : lastKey(), isLast);
+        events = new ArrayList<>();
+        bytes = 0;
+        return rows;
+    }
+
+    private @Nullable List<String> lastKey() {
+        List<String> literals = new ArrayList<>();
+        for (int i : key) {
+            String literal = SqlDialect.POSTGRES.of(columns.get(i).type(), values[i]);
+            if (literal == null) {
+                return null;
+            }
+            literals.add(literal);
+        }
+        return literals.isEmpty() ? null : literals;
+    }
+}

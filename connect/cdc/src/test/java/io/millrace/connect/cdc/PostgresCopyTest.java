@@ -1,0 +1,246 @@
+package io.millrace.connect.cdc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.backbone.BrokerOptions;
+import io.millrace.backbone.EmbeddedBroker;
+import io.millrace.connect.TableOptions;
+import io.millrace.dataflow.TableDefinition;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.PostgresServer;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.flink.table.types.logical.RowType;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A binary copy writes the bytes that the log gives for the same rows, in batches of a bounded size. */
+@Tag("programs")
+class PostgresCopyTest {
+    private static final String MOMENTS =
+            "2024-02-29 23:59:59.123456 | 2000-01-01 | 1999-12-31 23:59:59.999999 | 1969-12-31 23:59:59.001"
+                    + " | 2024-05-01 10:00:00.12 | 1582-10-10 01:02:03 | 0001-01-01 BC | 4713-01-01 BC | 12345-06-07 08:09 | infinity | -infinity";
+    private static final String TEXTS = " | a | it's \"q\" \\ / | \t\r\u0001\u007f | é€\u2028😀 | NULL |  padded ";
+
+    /** Each line has a type and its values. */
+    private static final String VALUES = """
+            bool | t | f
+            int2 | -32768 | 32767
+            int4 | -2147483648 | 0 | 2147483647
+            int8 | -9223372036854775808 | 9223372036854775807
+            oid | 4294967295
+            float4 | 0.1 | -0 | 1e-45 | 3.4028235e38 | 16777217 | NaN | Infinity | -Infinity
+            float8 | 0.1 | -0 | 5e-324 | 1.7976931348623157e308 | 2e23 | NaN | Infinity | -Infinity
+            numeric | 0 | 0.000 | -0.00000000012 | 10000 | 1e40 | 100020003.00040 | 0.1234567890123456789 | NaN | Infinity | -Infinity
+            numeric(12,2) | 0 | -0.01 | 9999999999.99 | 10000 | NaN
+            numeric(38,20) | 0 | 1e-20 | -1e17
+            numeric(5) | 0 | -99999
+            money | -1234.5 | 0
+            text | %2$s
+            varchar(30) | %2$s
+            char(20) | %2$s
+            name | %2$s
+            citext | %2$s
+            "char" | a
+            bytea |  | \\x00ff | %3$s
+            uuid | 00000000-0000-0000-0000-000000000001 | FFFFFFFF-ffff-ffff-8000-00000000000a
+            json | {"b":  1.0, "b": "😀"} | null
+            jsonb | {"b":  1.0, "a": ["\\n"]} | null
+            xml | <a>é</a>
+            date | %1$s | 5874897-12-31
+            timestamp | %1$s
+            timestamp(0) | %1$s
+            timestamp(3) | %1$s
+            timestamptz | %1$s
+            timestamptz(0) | %1$s
+            timestamptz(2) | %1$s
+            time | 00:00 | 24:00 | 23:59:59.999999
+            time(3) | 00:00 | 10:00:00.12
+            timetz | 10:00+02 | 24:00-05:45
+            interval | 0 | -1 year 1.000001 s | 1 mon -2 days 100:00
+            bit | 1 | 0
+            bit(9) | 100000001
+            varbit |  | 00101
+            inet | 10.0.0.1 | ::1/64
+            cidr | 10.0.0.0/8
+            macaddr | 08:00:2b:01:02:03
+            tsvector | a b:1
+            tsquery | a & b
+            pg_lsn | 0/1
+            int4range | [1,3) | empty
+            tstzrange | [2024-01-01,infinity)
+            point | (1,2.5)
+            box | (1,2),(3,4)
+            polygon | ((0,0),(1,1),(2,0))
+            circle | <(1,2),3>
+            hstore |  | b=>1, aa=>NULL
+            ltree | a.b
+            mood | ok | très bien
+            other.level | low
+            pair | (1,x) | (,)
+            day | 2024-02-29 | infinity
+            cents | 1.5
+            moment | 2024-05-01 10:00:00.12
+            counts | {1,2}
+            int4[] | {} | {{1,2},{3,NULL}} | [0:1]={1,2}
+            text[] | {"a,b",NULL,"NULL",""}
+            numeric(5,2)[] | {1.5,NaN}
+            float8[] | {0.1,NaN}
+            timestamptz[] | {2024-05-01 10:00Z,infinity}
+            bytea[] | {a}
+            mood[] | {ok}
+            pair[] | {"(1,x)"}
+            """;
+
+    private static PostgresServer postgres;
+    private static EmbeddedBroker broker;
+
+    @BeforeAll
+    static void start() throws Exception {
+        postgres = PostgresServer.start("wal_level=logical", "timezone=Asia/Kathmandu");
+        broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+        execute("""
+                CREATE EXTENSION hstore; CREATE EXTENSION citext; CREATE EXTENSION ltree; CREATE SCHEMA other;
+                CREATE TYPE mood AS ENUM ('ok', 'très bien'); CREATE TYPE other.level AS ENUM ('low'); CREATE TYPE pair AS (a int, b text);
+                CREATE DOMAIN day AS date; CREATE DOMAIN cents AS numeric(9, 2); CREATE DOMAIN moment AS timestamptz(3);
+                CREATE DOMAIN counts AS int[]""");
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (broker != null) {
+            broker.close();
+        }
+        if (postgres != null) {
+            postgres.close();
+        }
+    }
+
+    /** Through the driver, so that the text does not depend on the locale. */
+    private static void execute(String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(postgres.jdbcUrl(), PostgresServer.USER, "any");
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private static Map<String, String> options(String table) {
+        return new HashMap<>(Map.of(
+                "hostname",
+                "127.0.0.1",
+                "port",
+                Integer.toString(postgres.port()),
+                "username",
+                PostgresServer.USER,
+                "password",
+                "any",
+                "database-name",
+                "postgres",
+                "table-name",
+                table));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"keyed, id, string", "keyless, $rowid, string", "doubles, id, double"})
+    void copiedRowsEqualThoseOfTheLog(String table, String key, String decimals) throws Exception {
+        List<String[]> columns = VALUES.formatted(MOMENTS, TEXTS, "x".repeat(200))
+                .transform(all -> Stream.of(all.split("\n")))
+                .map(line -> line.split(" \\| "))
+                .toList();
+        int rows = columns.stream().mapToInt(column -> column.length).max().orElseThrow();
+        execute("CREATE TABLE " + table + " (id text PRIMARY KEY, "
+                + columns.stream()
+                        .map(column -> SqlDialect.POSTGRES.quoted(column[0].replace('"', '_')) + " " + column[0])
+                        .collect(Collectors.joining(", "))
+                + "); ALTER TABLE " + table + " REPLICA IDENTITY FULL");
+        String insert = IntStream.rangeClosed(1, rows)
+                .mapToObj(row -> columns.stream()
+                        .map(column -> row < column.length ? "'" + column[row].replace("'", "''") + "'" : "NULL")
+                        .collect(Collectors.joining(", ", "('é😀" + row + "', ", ")")))
+                .collect(Collectors.joining(", ", "INSERT INTO " + table + " VALUES ", ""));
+        execute(insert);
+        Map<String, String> options = options(table);
+        options.put("debezium.decimal.handling.mode", decimals);
+        try (FollowedTable feed =
+                FollowedTable.start(new PostgresConnector(), broker.bootstrapServers(), table, List.of(key), options)) {
+            Map<String, String> copied = feed.awaitRecords(rows);
+            execute("DELETE FROM " + table);
+            feed.awaitRecords(0);
+            execute(insert);
+            Map<String, String> logged = feed.awaitRecords(rows);
+            assertThat(differences(copied, logged)).isEmpty();
+            assertThat(copied).isEqualTo(logged);
+        }
+    }
+
+    /** The fields that differ, which are hard to find in whole rows. */
+    private static List<String> differences(Map<String, String> copied, Map<String, String> logged) {
+        List<String> found = new ArrayList<>();
+        copied.forEach((key, row) -> {
+            String[] ofCopy = row.split(",\"", -1);
+            String[] ofLog = logged.getOrDefault(key, "").split(",\"", -1);
+            IntStream.range(0, Math.min(ofCopy.length, ofLog.length))
+                    .filter(i -> !ofCopy[i].equals(ofLog[i]))
+                    .forEach(i -> found.add(ofCopy[i] + " in the copy, " + ofLog[i] + " in the log"));
+        });
+        return found;
+    }
+
+    @Test
+    void batchesAreBoundedInBytesAndACopyResumesAfterAnyOfThem() throws Exception {
+        execute(
+                "CREATE TABLE documents (part text, id int, body text, PRIMARY KEY (part, id));"
+                        + " INSERT INTO documents SELECT 'it''s ' || i % 3, i, repeat('x', 100000) FROM generate_series(1, 100) i");
+        TableDefinition definition = new TableDefinition(
+                "documents",
+                "documents",
+                new RowType(List.of()),
+                List.of("part", "id"),
+                List.of(),
+                options("documents"));
+        Map<String, String> config = new PostgresConnector().config(new TableOptions(definition));
+        assertThat(PostgresCopy.supports(config)).isTrue();
+        Selection selection = Selection.of(List.of(definition), config, null);
+        StreamTable table = new StreamTable(
+                "topic",
+                new StreamTable.Stored("", selection, StreamTable.Phase.COPYING, null, null, null, false, null, null));
+        try (Catalog catalog = new PostgresCatalog(config)) {
+            catalog.use(Map.of());
+            assertThat(catalog.refresh()).isEmpty();
+            table.inspection = catalog.inspect(selection);
+            table.schema = CopiedSchema.of(table.inspection.tables());
+        }
+        CopyByKey.configure(config, Map.of("public.documents", selection.key()));
+        List<String> keys = new ArrayList<>();
+        PostgresCopy.Rows rows = null;
+        while (rows == null || !rows.isLast()) {
+            Semaphore hasRows = new Semaphore(0);
+            Map<String, List<String>> after = rows == null ? Map.of() : Map.of(rows.source(), rows.lastKey());
+            try (PostgresCopy copy = new PostgresCopy(table, CopyByKey.resumed(config, after), hasRows::release)) {
+                hasRows.acquire();
+                rows = copy.take();
+            }
+            assertThat(rows.events()).hasSizeLessThanOrEqualTo(PostgresCopy.BATCH_BYTES / 100_000 + 1);
+            rows.events().forEach(event -> keys.add(new String(event.key(), StandardCharsets.UTF_8)));
+        }
+        assertThat(keys).hasSize(100).doesNotHaveDuplicates();
+        Await.until("the interrupted copies have disconnected", () -> postgres.execute(
+                        "SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'COPY%'")
+                .equals("0"));
+    }
+}
