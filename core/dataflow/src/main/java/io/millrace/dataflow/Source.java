@@ -287,6 +287,13 @@ public interface Source extends AutoCloseable {
         return List.of();
     }
 
+    /**
+     * Waits until a reader that only {@linkplain #follow follows} gets all its columns, for a source that stores them on demand.
+     *
+     * @param checkCanceled is called now and then, and throws to end the wait
+     */
+    default void awaitColumns(Runnable checkCanceled) throws InterruptedException {}
+
     /** Why a reader that only {@linkplain #follow follows} would get wrong values, in whole sentences; null if it would not. */
     default @Nullable String whyOutdated() throws InterruptedException {
         return null;

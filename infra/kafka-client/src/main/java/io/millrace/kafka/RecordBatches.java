@@ -315,6 +315,24 @@ public final class RecordBatches {
         return headers;
     }
 
+    /** The value of the last of the {@link #headers} that has a name, without copying anything; null if there is none. */
+    public static @Nullable ByteBuffer header(byte[] array, int position, byte[] name) {
+        Cursor cursor = new Cursor();
+        cursor.moveTo(array, position);
+        ByteBuffer found = null;
+        for (int count = cursor.varint(); count > 0; count--) {
+            int keySize = cursor.varint();
+            boolean matches = Arrays.equals(array, cursor.position, cursor.position + keySize, name, 0, name.length);
+            cursor.position += keySize;
+            int size = cursor.size();
+            if (matches) {
+                found = size == ABSENT ? null : ByteBuffer.wrap(array, cursor.position, size);
+            }
+            cursor.position += Math.max(0, size);
+        }
+        return found;
+    }
+
     /** Null if the size is {@link #ABSENT}. */
     public static byte @Nullable [] copy(byte[] array, int start, int size) {
         return size == ABSENT ? null : Arrays.copyOfRange(array, start, start + size);

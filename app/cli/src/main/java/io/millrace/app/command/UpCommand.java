@@ -270,7 +270,10 @@ final class UpCommand implements Callable<Integer> {
                 StateStore store = backup.openStateStore(folder, kafka, stage.states(), said::say);
                 Backups backups = new Backups(layout(kafka.dataDirectory()), backupSettings(), said::say);
                 ProjectFeeds feeds = ProjectFeeds.open(
-                        kafka.bootstrapServers(), layout(kafka.dataDirectory())::id, service::areAllPipelinesRunning);
+                        kafka.bootstrapServers(),
+                        layout(kafka.dataDirectory())::id,
+                        service::areAllPipelinesRunning,
+                        service::isPlanning);
                 SqlService sql =
                         sqlPort.open(address, stage.serving(), service.edits(allowsDdl, allowsPython), terminal);
                 Verifications verifications = new Verifications(

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -104,12 +103,7 @@ class ImportedDatabaseTest {
         }
         database.execute("DELETE FROM visits; INSERT INTO visits VALUES ('b', 2)");
         assertThat(server.ask("SELECT * FROM visits")).isEqualTo("b|2");
-        server.post("/api/verify");
-        Await.until(
-                "the verification ends",
-                () -> server.get("/api/verify").path("run").hasNonNull("finishedMillis"));
-        JsonNode results = server.get("/api/verify").at("/run/results");
-        assertThat(results.findValuesAsText("outcome")).as(results.toString()).containsOnly("equal");
+        assertThat(verify(server)).containsOnly("equal");
     }
 
     private void migrate(PostgresServer database, Server server) throws Exception {
@@ -121,10 +115,8 @@ class ImportedDatabaseTest {
         assertThat(server.log()).doesNotContain("copied again", "error");
         Await.until("the added column is known", () -> !server.ask("SELECT added FROM sales.orders")
                 .startsWith("ERROR"));
-        try (Statement scan = server.sql().createStatement()) {
-            scan.execute("SELECT added FROM sales.orders");
-            assertThat(scan.getWarnings().getMessage()).contains("lacks the current values of added");
-        }
+        assertThat(server.ask("SELECT added FROM sales.orders")).isEqualTo("1");
+        assertThat(server.log()).contains("copied again: a query reads added");
         database.execute("INSERT INTO \"Odd, (name)\" VALUES (2, 1 / 3.0)");
         Await.until("rounding is reported", () -> server.get("/api/tables/others")
                 .path("warnings")
@@ -206,6 +198,48 @@ class ImportedDatabaseTest {
                         each.path("outcome").asText(),
                         each.path("method").asText()))
                 .toList();
+    }
+
+    @Test
+    void aColumnIsCopiedWhenAViewOrAQueryFirstReadsIt() throws Exception {
+        try (PostgresServer database = PostgresServer.start("wal_level=logical")) {
+            database.execute("""
+                    CREATE TABLE notes (id int PRIMARY KEY, a int, b int, c int, d int, e int, f int);
+                    INSERT INTO notes SELECT generate_series(1, 1000), 1, 2, 3, 4, 5, 6; ANALYZE notes;
+                    CREATE VIEW of_a AS SELECT sum(a) FROM notes; CREATE VIEW of_b AS SELECT sum(b) FROM notes""");
+            String url = "postgresql://postgres@127.0.0.1:" + database.port() + "/postgres";
+            CommandRun.succeed("init", folder.toString(), "--from", url, "--views");
+            Path edited = folder.resolve("edited.sql");
+            String view = "CREATE MATERIALIZED VIEW edited AS SELECT sum(coalesce(%s, -1)) AS total FROM notes";
+            Files.writeString(edited, view.formatted("c"));
+            try (Server server = start("PGPASSWORD", "")) {
+                assertThat(server.ask("SELECT * FROM of_a, of_b, edited")).isEqualTo("1000|2000|3000");
+                assertThat(verify(server)).containsOnly("equal");
+                assertThat(server.log()).doesNotContain("copied again");
+                server.ask("SET millrace.read_your_writes = off");
+                Files.writeString(edited, view.formatted("d"));
+                Await.until("the new version takes over", () -> {
+                    String total = server.ask("SELECT * FROM edited");
+                    assertThat(total).isIn("3000", "4000");
+                    return total.equals("4000");
+                });
+                assertThat(server.log()).contains("a pipeline now reads d.");
+                assertThat(server.ask("SELECT count(*), sum(e), sum(f) FROM notes"))
+                        .isEqualTo("1000|5000|6000");
+                assertThat(server.log()).contains("a query reads e, f.");
+                assertThat(verify(server)).containsOnly("equal");
+            }
+        }
+    }
+
+    private static List<String> verify(Server server) throws Exception {
+        server.post("/api/verify");
+        Await.until(
+                "the verification ends",
+                () -> server.get("/api/verify").path("run").hasNonNull("finishedMillis"));
+        JsonNode results = server.get("/api/verify").at("/run/results");
+        System.out.println(results);
+        return results.findValuesAsText("outcome");
     }
 
     @Test

@@ -16,6 +16,12 @@ public interface FeedStream {
     String FIRST_COPY = "first_copy";
 
     /**
+     * The header of the rows that have only some columns of their table: a JSON array of those columns' names. A reader that needs another
+     * column skips such a row, since a copy with that column replaces it.
+     */
+    String COLUMNS = "millrace.columns";
+
+    /**
      * What a stream keeps in the broker. The two parts are separate because the second is large and rarely changes.
      *
      * @param position where reading resumes
@@ -70,6 +76,19 @@ public interface FeedStream {
 
     /** Whether all pipelines of the project run, so that a topic without a reader is not needed any more. */
     boolean areAllReadersPresent();
+
+    /** Whether some pipelines of the project are still being planned, so that more readers may be about to join. */
+    default boolean expectsReaders() {
+        return false;
+    }
+
+    /** By topic, the columns that queries have asked for and are waiting for. Such queries are not among the feed's readers. */
+    default Map<String, Set<String>> requestedColumns() throws InterruptedException {
+        return Map.of();
+    }
+
+    /** Tells the queries of the last {@link #requestedColumns} that the stored state now says whether they get their columns. */
+    default void answerRequests() throws InterruptedException {}
 
     /** How long that must be so before a topic leaves its stream: long enough for a file that is moved, or deleted and created again. */
     static Duration gracePeriod() {

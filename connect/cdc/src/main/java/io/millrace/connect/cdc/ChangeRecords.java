@@ -19,7 +19,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -106,7 +105,11 @@ final class ChangeRecords {
         if (after != null && key != null) {
             byte[] keyBytes = JSON.writeValueAsBytes(key);
             ObjectNode row = JSON.createObjectNode();
-            after.schema().fields().forEach(column -> row.set(column.name(), value(table, after, column)));
+            for (Field column : after.schema().fields()) {
+                if (table.keeps(column.name())) {
+                    row.set(column.name(), value(table, after, column));
+                }
+            }
             table.countPlaces(row);
             boolean isOfLog = !change.getString("op").equals("r");
             if (!isOfLog || !catalog.omitsValues() || complete(table, change, key, keyBytes, row)) {
@@ -186,7 +189,7 @@ final class ChangeRecords {
 
     private static FeedEvent describe(StreamTable table, Struct change, byte[] key, byte @Nullable [] row) {
         Struct source = change.getStruct("source");
-        Map<String, String> headers = new HashMap<>(table.headers());
+        Map<String, String> headers = table.headers();
         METADATA.forEach((name, header) -> {
             String text = text(source, name);
             if (text != null) {

@@ -8,6 +8,7 @@ import io.millrace.connect.feed.FeedStream;
 import io.millrace.connect.feed.FeedTable;
 import io.millrace.connect.feed.SchemaSource;
 import io.millrace.connect.kafka.FedConnector;
+import io.millrace.connect.kafka.StoredColumns;
 import io.millrace.connect.kafka.StreamSharing;
 import io.millrace.dataflow.TableDefinition;
 import java.net.URI;
@@ -86,7 +87,7 @@ abstract class DatabaseConnector extends FedConnector implements SchemaSource {
     }
 
     /**
-     * The declared key counts, because it is the key of the topic. The other columns do not: the topic has all of them.
+     * The declared key counts, because it is the key of the topic. The other columns do not: the topic gets those of all its tables.
      *
      * @param selection what the connector's own options add
      */
@@ -119,13 +120,13 @@ abstract class DatabaseConnector extends FedConnector implements SchemaSource {
     }
 
     @Override
-    protected final List<String> outdatedColumns(String stored, String topic, TableDefinition asRead) {
+    protected final StoredColumns storedColumns(String stored, String topic, TableDefinition asRead) {
         StreamTable.Stored table = StreamState.tablesOf(new FeedStream.Stored(null, stored))
                 .tables()
                 .get(topic);
-        return table == null || table.schema() == null
-                ? List.of()
-                : table.schema().lacking(asRead.physicalType().getFieldNames());
+        return table == null
+                ? StoredColumns.COMPLETE
+                : table.columns(asRead.physicalType().getFieldNames());
     }
 
     @Override

@@ -41,6 +41,13 @@ final class DatabaseOptions {
             .withDescription(
                     "Whether declared types may round the database's values, or compare them differently, without a warning.");
 
+    static final ConfigOption<String> COLUMNS = ConfigOptions.key("scan.columns")
+            .stringType()
+            .defaultValue("all")
+            .withDescription("Which columns are copied and stored: all, or those that are read.");
+
+    static final String READ_COLUMNS = "read";
+
     /** How Flink CDC divides the first copy among readers; here one connection reads it, and may stop behind any row. */
     private static final List<ConfigOption<?>> OF_PARALLEL_COPIES = List.of(
             text("scan.incremental.snapshot.chunk.size"),
@@ -104,6 +111,11 @@ final class DatabaseOptions {
             throw options.wrong(
                     KeylessRows.COLUMN + " has to be the whole primary key, and needs a copy of the table",
                     "Remove the other columns from the key, and leave out 'scan.startup.mode'.");
+        }
+        if (!Set.of(COLUMNS.defaultValue(), READ_COLUMNS).contains(options.get(COLUMNS))) {
+            throw options.wrong(
+                    "'" + COLUMNS.key() + "' is '" + options.get(COLUMNS) + "'",
+                    "It can be all, or read (only the columns that pipelines and queries read).");
         }
         options.get(IGNORE_CONVERSIONS); // Conversions reads it, for each table of the feed
         OF_PARALLEL_COPIES.forEach(option -> options.withoutEffect(option, "the first copy is read by one connection"));

@@ -190,7 +190,12 @@ final class DatabaseOrigin implements FeedOrigin {
                 Map<String, String> rest = CopyByKey.resumed(config, after);
                 isComplete = PostgresCopy.supports(config)
                         ? copy(start, rest, after, rows, pace)
-                        : query(start, rest, after, rows, pace);
+                        : query(
+                                start,
+                                DebeziumBackfill.withKeptColumns(rest, List.of(start.table())),
+                                after,
+                                rows,
+                                pace);
             }
         } catch (InterruptedException | MillraceException e) {
             throw e;

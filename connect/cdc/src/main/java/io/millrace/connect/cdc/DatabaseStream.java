@@ -33,6 +33,9 @@ final class DatabaseStream implements AutoCloseable {
     /** A connection that delivers no heartbeat for this long is dead. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+    /** How long a copy waits for the pipelines that are being planned. Each that reads another column would restart it. */
+    private static final long PLANNING_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     /** Catching up for less than this is not reported. */
     private static final long BRIEF_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -291,6 +294,7 @@ final class DatabaseStream implements AutoCloseable {
             } else if (phase == Phase.WAITING
                     && isRead
                     && (table.schema != null || !table.selection.copies())
+                    && !awaitsReaders(table, looksForWriters)
                     && haveWritersEnded(table, looksForWriters)) {
                 unmarked.add(table);
             } else if (phase == Phase.DRAINING && table.awaitsNewReader()) {
@@ -318,6 +322,12 @@ final class DatabaseStream implements AutoCloseable {
             passHorizons(state.tables(), cursor.position());
         }
         backfills.start(unfilled);
+    }
+
+    private boolean awaitsReaders(StreamTable table, boolean looks) {
+        return !table.keepsAllColumns()
+                && table.nanosInPhase() < PLANNING_NANOS
+                && (!looks || state.log.expectsReaders());
     }
 
     /** The changes that a transaction made before its table was published are not in the log, so a backfill has to see them. */

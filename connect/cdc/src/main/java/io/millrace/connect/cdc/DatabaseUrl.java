@@ -51,6 +51,7 @@ final class DatabaseUrl {
             }
             options.put(option, decoded(pair[1]));
         }
+        options.put(DatabaseOptions.COLUMNS.key(), DatabaseOptions.READ_COLUMNS);
         return options;
     }
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,32 @@ final class DebeziumBackfill extends Backfill {
 
     /** @param tables they have equal {@link #copyConfig}s, and no table of the database in common */
     static Backfill copy(Context context, List<StreamTable> tables) {
-        return new DebeziumBackfill(context, tables, resumedSettings(context, tables), null);
+        Map<String, String> config = resumedSettings(context, tables);
+        return new DebeziumBackfill(context, tables, withKeptColumns(config, tables), null);
+    }
+
+    /** Has a snapshot leave out the columns that the tables do not keep. Debezium does not allow that beside a list of columns to include. */
+    static Map<String, String> withKeptColumns(Map<String, String> config, List<StreamTable> tables) {
+        Map<String, String> all = new HashMap<>(config);
+        for (StreamTable table : config.containsKey("column.include.list") ? List.<StreamTable>of() : tables) {
+            for (SourceTable source : Objects.requireNonNull(table.inspection).tables()) {
+                source.columns().stream()
+                        .filter(column -> !table.keeps(column.name()))
+                        .forEach(column -> all.merge(
+                                "column.exclude.list",
+                                pattern(source.name() + "." + column.name()),
+                                (others, one) -> others + "," + one));
+            }
+        }
+        return all;
+    }
+
+    /** Debezium splits the list at commas, and ignores case unless the pattern says otherwise. */
+    private static String pattern(String name) {
+        return name.codePoints()
+                .mapToObj(c ->
+                        Character.isLetterOrDigit(c) ? Character.toString(c) : "\\x{" + Integer.toHexString(c) + "}")
+                .collect(Collectors.joining("", "(?-i)", ""));
     }
 
     static Backfill drain(Context context, StreamTable table) throws Exception {

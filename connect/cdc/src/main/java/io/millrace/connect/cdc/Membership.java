@@ -99,8 +99,7 @@ final class Membership {
     private StreamTable newTable(String topic, String id, List<TableReader> ofTopic)
             throws InterruptedException, JsonProcessingException {
         Selection selection = Selection.of(ofTopic, null);
-        StreamTable table = new StreamTable(
-                topic, new StreamTable.Stored(id, selection, Phase.WAITING, null, null, null, false, null, null));
+        StreamTable table = new StreamTable(topic, StreamTable.Stored.ofNew(id, selection));
         FeedStream.Stored former = state.log.takeOverFormer(
                 topic,
                 stored -> stored.tables() == null
@@ -111,6 +110,10 @@ final class Membership {
                     table, PluginOffsets.of(former.position()), ofTopic.get(0).config());
         } else if (former != null) {
             importStream(table, former);
+        }
+        table.readers = ofTopic;
+        if (table.phase() == Phase.WAITING && !table.needsAllColumns()) {
+            table.keep(Set.copyOf(selection.key()));
         }
         if (table.phase() == Phase.WAITING && !selection.copies() && !state.log.isEmpty(topic)) {
             table.gap = "no stream has followed it for a time";
@@ -146,6 +149,7 @@ final class Membership {
             table.former = new StreamTable.Former(former.names(), offset);
             if (offset != null) {
                 table.schema = before.schema();
+                table.keep(before.kept());
                 table.enter(Phase.IMPORTED);
             }
         }

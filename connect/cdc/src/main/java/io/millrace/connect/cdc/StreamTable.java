@@ -2,12 +2,15 @@ package io.millrace.connect.cdc;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.Json;
 import io.millrace.connect.cdc.Catalog.Inspection;
 import io.millrace.connect.cdc.SourceTable.RowIdentity;
 import io.millrace.connect.feed.FeedEvent;
 import io.millrace.connect.feed.FeedStream;
+import io.millrace.connect.kafka.StoredColumns;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +75,7 @@ final class StreamTable {
     /**
      * @param id see {@link FeedStream#open}
      * @param places null in what earlier releases stored
+     * @param kept see {@link StreamTable#kept}
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Stored(
@@ -82,7 +87,21 @@ final class StreamTable {
             @Nullable Former former,
             boolean hasOutdatedKeys,
             @Nullable String gap,
-            @Nullable Map<String, Integer> places) {}
+            @Nullable Map<String, Integer> places,
+            @Nullable Set<String> kept) {
+        static Stored ofNew(String id, Selection selection) {
+            return new Stored(id, selection, Phase.WAITING, null, null, null, false, null, null, null);
+        }
+
+        StoredColumns columns(List<String> needed) {
+            List<String> lacking = schema != null
+                    ? schema.lacking(needed)
+                    : needed.stream()
+                            .filter(column -> kept != null && !kept.contains(column))
+                            .toList();
+            return new StoredColumns(lacking, kept != null, phase == Phase.WAITING || phase == Phase.COPYING);
+        }
+    }
 
     final String topic;
     final String id;
@@ -110,6 +129,11 @@ final class StreamTable {
 
     /** For the {@link #freeScales}, the most decimal places that a value has had since the last copy began. */
     Map<String, Integer> places;
+
+    /** The columns that its rows are written with; null for all. They only grow, so that no reader loses one, and only before a copy. */
+    private @Nullable Set<String> kept;
+
+    private Map<String, String> keptHeader = Map.of();
 
     /** Null if the table has a key. */
     final @Nullable KeylessRows keyless;
@@ -194,11 +218,12 @@ final class StreamTable {
         this.places = Objects.requireNonNullElse(stored.places(), Map.of());
         this.keyless = selection.hasNoKey() ? new KeylessRows(this) : null;
         this.mayBeSkipped = phase != Phase.CURRENT;
+        keep(stored.kept());
     }
 
     Stored stored() {
         Phase resumed = isPartial && phase == Phase.CURRENT ? Phase.CATCHING_UP : phase;
-        return new Stored(id, selection, resumed, schema, copy, former, hasOutdatedKeys, gap, places);
+        return new Stored(id, selection, resumed, schema, copy, former, hasOutdatedKeys, gap, places, kept);
     }
 
     /** For messages. */
@@ -267,7 +292,50 @@ final class StreamTable {
 
     /** The headers that its events get at present, besides those that name their table. */
     Map<String, String> headers() {
-        return copy != null && copy.wasEmpty() ? Map.of(FeedStream.FIRST_COPY, "") : Map.of();
+        Map<String, String> headers = new HashMap<>(keptHeader);
+        if (copy != null && copy.wasEmpty()) {
+            headers.put(FeedStream.FIRST_COPY, "");
+        }
+        return headers;
+    }
+
+    boolean keepsAllColumns() {
+        return kept == null;
+    }
+
+    boolean keeps(String column) {
+        return kept == null || kept.contains(column);
+    }
+
+    /** @param columns null for all */
+    void keep(@Nullable Set<String> columns) {
+        kept = columns == null ? null : new TreeSet<>(columns);
+        keptHeader = kept == null
+                ? Map.of()
+                : Map.of(FeedStream.COLUMNS, Json.mapper().valueToTree(kept).toString());
+    }
+
+    void keepAlso(Collection<String> columns) {
+        if (kept != null) {
+            keep(Stream.concat(kept.stream(), columns.stream()).collect(Collectors.toSet()));
+        }
+    }
+
+    /** A row without a key is identified by all its values, and a table without copies could not get a column later. */
+    boolean needsAllColumns() {
+        return keyless != null
+                || !selection.copies()
+                || !selection.follows()
+                || readers.stream().anyMatch(TableReader::wantsAllColumns);
+    }
+
+    /** Decides what the next copy has. */
+    void planCopy(List<SourceTable> sources) {
+        if (needsAllColumns()) {
+            keep(null);
+        }
+        keepAlso(readColumns());
+        schema = CopiedSchema.of(sources).without(column -> !keeps(column));
     }
 
     /** Frees what it keeps for a running stream. */

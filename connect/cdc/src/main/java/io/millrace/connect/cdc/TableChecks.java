@@ -8,9 +8,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -99,6 +101,7 @@ final class TableChecks {
             for (StreamTable table : passed) {
                 decide(table);
             }
+            serveRequests(passed);
             prepare(passed, !isLogBeingCreated);
         }
         if (ofServer.isEmpty()) {
@@ -109,6 +112,30 @@ final class TableChecks {
                 + Math.max(
                         database.checkIntervalNanos(),
                         Math.min(LONGEST_PAUSE_NANOS, PAUSE_PER_INSPECTION * (endNanos - startNanos)));
+    }
+
+    /** Has the columns copied that queries wait for, as far as the database has them. */
+    private void serveRequests(List<StreamTable> passed) throws InterruptedException {
+        Map<String, Set<String>> requested =
+                passed.stream().allMatch(StreamTable::keepsAllColumns) ? Map.of() : state.log.requestedColumns();
+        if (requested.isEmpty()) {
+            return;
+        }
+        for (StreamTable table : passed) {
+            Set<String> added = new TreeSet<>(table.stored()
+                    .columns(List.copyOf(requested.getOrDefault(table.topic, Set.of())))
+                    .lacking());
+            added.retainAll(
+                    CopiedSchema.of(Objects.requireNonNull(table.inspection).tables())
+                            .columns()
+                            .keySet());
+            if (!added.isEmpty() && !table.readers.isEmpty()) {
+                startOver(table, "a query reads " + String.join(", ", added));
+                table.keepAlso(added);
+            }
+        }
+        state.write(false);
+        state.log.answerRequests();
     }
 
     /** Inspects one table, whose rows in the log have changed their form. */
@@ -299,6 +326,11 @@ final class TableChecks {
         if (update.reason() != null || now.gap() != null) {
             return update.reason() != null ? update.reason() : now.gap();
         }
+        if (!table.keepsAllColumns() && table.needsAllColumns()) {
+            return "'" + DatabaseOptions.COLUMNS.key() + "' is 'all' now";
+        } else if (!lacking.stream().allMatch(table::keeps)) {
+            return "a pipeline now reads " + String.join(", ", lacking);
+        }
         return lacking.isEmpty()
                 ? null
                 : "the rows that were read so far lack the current values of " + String.join(", ", lacking);
@@ -376,7 +408,7 @@ final class TableChecks {
                     && table.phase() == Phase.WAITING
                     && table.schema == null
                     && table.selection.copies()) {
-                table.schema = CopiedSchema.of(now.tables());
+                table.planCopy(now.tables());
             }
         }
     }

@@ -20,6 +20,10 @@ record TableReader(FeedReader reader, Map<String, String> config) {
         return reader.tableAsRead().physicalType().getFieldNames();
     }
 
+    boolean wantsAllColumns() {
+        return !DatabaseOptions.READ_COLUMNS.equals(table().options().get(DatabaseOptions.COLUMNS.key()));
+    }
+
     void refuse(List<Finding> findings) {
         reader.refuse(Finding.error(findings, table().name()));
     }

@@ -116,6 +116,22 @@ abstract class BinaryLogCases {
     }
 
     @Test
+    void onlyTheColumnsThatAreReadAreCopied() throws Exception {
+        database.execute(
+                "CREATE TABLE notes (id INT PRIMARY KEY, `odd, (name)` TEXT NOT NULL, title TEXT NOT NULL); INSERT INTO notes VALUES (1, 'long', 'a')");
+        Map<String, String> read = Map.of("scan.columns", "read");
+        try (FollowedTable notes = follow("notes", List.of("id"), read)) {
+            notes.await("{\"id\":1}", Map.of("id", 1)::equals);
+            try (DeclaredTable titles = declare("notes", "id INT, title STRING", read)) {
+                titles.await("1, a");
+                database.execute("INSERT INTO notes VALUES (2, 'long', 'b')");
+                notes.await("{\"id\":2}", Map.of("id", 2, "title", "b")::equals);
+                assertThat(titles.history()).doesNotContain("1, null");
+            }
+        }
+    }
+
+    @Test
     void aCopyGoesOnWhenTheDatabaseHasCrashed() throws Exception {
         database.execute(
                 "CREATE TABLE digits (d INT); INSERT INTO digits VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9);"

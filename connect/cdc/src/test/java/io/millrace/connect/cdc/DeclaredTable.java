@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.logical.DateType;
@@ -53,6 +54,7 @@ final class DeclaredTable implements SplitOutput, AutoCloseable {
     private volatile @Nullable Exception failure;
     private final Map<String, Long> positions = new ConcurrentHashMap<>();
     private volatile boolean holdsCommits;
+    private final AtomicInteger openReaders = new AtomicInteger();
 
     /** @param columns as in {@code id INT, name STRING} */
     DeclaredTable(FedConnector connector, String servers, String name, String columns, Map<String, String> options)
@@ -145,7 +147,14 @@ final class DeclaredTable implements SplitOutput, AutoCloseable {
     }
 
     @Override
-    public void open(Collection<String> splits) {}
+    public void open(Collection<String> splits) {
+        openReaders.incrementAndGet();
+    }
+
+    /** Whether a pipeline would take its rows, which it does once all readers have opened their splits. */
+    boolean isOpen() {
+        return openReaders.get() >= threads.size();
+    }
 
     @Override
     public void finish(String split) {}

@@ -8,6 +8,7 @@ import io.millrace.connect.TableOptions;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.PostgresServer;
+import io.millrace.verify.RowPace;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A binary copy writes the bytes that the log gives for the same rows, in batches of a bounded size. */
+/** A copy has the columns that are read, as the bytes that the log gives for the same rows, in batches of a bounded size. */
 @Tag("programs")
 class PostgresCopyTest {
     private static final String MOMENTS =
@@ -202,6 +203,77 @@ class PostgresCopyTest {
     }
 
     @Test
+    void aLaterReaderGetsItsColumnsAndNeverARowWithoutThem() throws Exception {
+        execute(
+                "CREATE TABLE notes (id int PRIMARY KEY, state text, title text, body text); INSERT INTO notes VALUES (1, 'new', 'a', 'long'), (2, 'new', 'b', 'long')");
+        Map<String, String> options = options("notes");
+        options.put("scan.columns", "read");
+        try (DeclaredTable states = declare("notes", "id INT, state STRING", options);
+                FollowedTable feed = FollowedTable.start(
+                        new PostgresConnector(), broker.bootstrapServers(), "notes", List.of("id"), options)) {
+            states.await("1, new", "2, new");
+            execute("DELETE FROM notes WHERE id = 2; INSERT INTO notes VALUES (3, 'new', 'c', 'long')");
+            feed.await("{\"id\":3}", row -> row != null);
+            assertThat(feed.awaitRecords(2).values()).allSatisfy(record -> assertThat(record)
+                    .contains("millrace.columns=[\"id\",\"state\"]")
+                    .doesNotContain("title", "body"));
+            try (DeclaredTable titles = declare("notes", "id INT, title STRING", options)) {
+                titles.await("1, a", "3, c");
+                assertThat(titles.history()).containsExactly("1, a", "3, c");
+            }
+            execute("UPDATE notes SET state = 'sent' WHERE id = 1");
+            states.await("1, sent", "3, new");
+            feed.await("{\"id\":1}", row -> row.equals(Map.of("id", 1, "state", "sent", "title", "a")));
+            assertThat(states.compare(new RowPace(0)).count()).isZero();
+            try (DeclaredTable all = declare("notes", "id INT", options("notes"))) {
+                all.await("1", "3");
+                feed.await("{\"id\":3}", row -> row.containsKey("body"));
+            }
+        }
+    }
+
+    @Test
+    void aFeedWithAllColumnsIsNotCopiedAgainForTheOption() throws Exception {
+        execute("CREATE TABLE whole (id int PRIMARY KEY, title text); INSERT INTO whole VALUES (1, 'a')");
+        Map<String, String> options = options("whole");
+        try (DeclaredTable ids = declare("whole", "id INT", options)) {
+            ids.await("1");
+        }
+        options.put("scan.columns", "read");
+        try (DeclaredTable titles = declare("whole", "id INT, title STRING", options)) {
+            execute("INSERT INTO whole VALUES (2, 'b')");
+            titles.await("1, a", "2, b");
+            assertThat(titles.history()).hasSize(2);
+        }
+    }
+
+    @Test
+    void whileTheDatabaseIsUnavailableOnlyReadersOfStoredColumnsStart() throws Exception {
+        execute(
+                "CREATE TABLE away (id int PRIMARY KEY, title text); INSERT INTO away VALUES (1, 'a');"
+                        + " CREATE USER limited REPLICATION; GRANT CREATE ON DATABASE postgres TO limited; ALTER TABLE away OWNER TO limited");
+        Map<String, String> options = options("away");
+        options.putAll(Map.of("scan.columns", "read", "username", "limited", "slot.name", "away"));
+        try (DeclaredTable ids = declare("away", "id INT", options)) {
+            ids.await("1");
+        }
+        execute("ALTER USER limited CONNECTION LIMIT 0");
+        try (DeclaredTable titles = declare("away", "id INT, title STRING", options);
+                DeclaredTable ids = declare("away", "id INT", options)) {
+            ids.await("1");
+            Await.until("the reader of stored columns starts", ids::isOpen);
+            assertThat(titles.isOpen()).isFalse();
+            execute("ALTER USER limited CONNECTION LIMIT -1");
+            titles.await("1, a");
+            Await.until("the other reader starts", titles::isOpen);
+        }
+    }
+
+    private static DeclaredTable declare(String table, String columns, Map<String, String> options) throws Exception {
+        return new DeclaredTable(new PostgresConnector(), broker.bootstrapServers(), table, columns, options);
+    }
+
+    @Test
     void batchesAreBoundedInBytesAndACopyResumesAfterAnyOfThem() throws Exception {
         execute(
                 "CREATE TABLE documents (part text, id int, body text, PRIMARY KEY (part, id));"
@@ -216,9 +288,7 @@ class PostgresCopyTest {
         Map<String, String> config = new PostgresConnector().config(new TableOptions(definition));
         assertThat(PostgresCopy.supports(config)).isTrue();
         Selection selection = Selection.of(List.of(definition), config, null);
-        StreamTable table = new StreamTable(
-                "topic",
-                new StreamTable.Stored("", selection, StreamTable.Phase.COPYING, null, null, null, false, null, null));
+        StreamTable table = new StreamTable("topic", StreamTable.Stored.ofNew("", selection));
         try (Catalog catalog = new PostgresCatalog(config)) {
             catalog.use(Map.of());
             assertThat(catalog.refresh()).isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.connect.feed.FeedStream;
+import io.millrace.connect.kafka.StoredColumns;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +52,7 @@ class StreamStateTest {
                                 new StreamTable.Former(Map.of("slot.name", "millrace_orders"), Map.of("lsn", 7L)),
                                 false,
                                 null,
+                                null,
                                 null)));
     }
 
@@ -64,6 +66,16 @@ class StreamStateTest {
                         .values())
                 .extracting(table -> table.schema().storage())
                 .containsExactly(Map.of("id", new ColumnStorage("16384", "731", Set.of("0cc175b9"))));
+    }
+
+    @Test
+    void theKeptColumnsAreRead() {
+        String tables = TABLES.replace("\"gap\":null", "\"gap\":null,\"kept\":[\"id\"]");
+        assertThat(StreamState.tablesOf(new FeedStream.Stored(null, tables))
+                        .tables()
+                        .values())
+                .extracting(table -> table.columns(List.of("id", "note")))
+                .containsExactly(new StoredColumns(List.of("note"), true, true));
     }
 
     @Test

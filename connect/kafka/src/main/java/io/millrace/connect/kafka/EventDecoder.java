@@ -40,6 +40,8 @@ final class EventDecoder {
     private boolean deletesUndecodableRows;
     private @Nullable FeedSchemas writerSchemas;
     private @Nullable ColumnCopier copier;
+    private @Nullable ColumnFilter filter;
+    private long skippedRows;
     private BooleanSupplier appliesTruncations = () -> false;
 
     // The event that is being decoded, for the callbacks.
@@ -72,8 +74,15 @@ final class EventDecoder {
      * @param ofKeyAlone whether these are not in the value
      * @param notNullInKey names of the key's columns that cannot be null
      * @param notInKey the physical columns that are not in the key
+     * @param needed names of the table's columns that are read
      */
-    private record Columns(int physical, int[] ofKey, boolean ofKeyAlone, List<String> notNullInKey, int[] notInKey) {
+    private record Columns(
+            int physical,
+            int[] ofKey,
+            boolean ofKeyAlone,
+            List<String> notNullInKey,
+            int[] notInKey,
+            List<String> needed) {
         static Columns of(SourceRequest request, KeyValueLayout layout) {
             int physical = request.physicalColumnCount();
             List<String> names = request.producedType().getFieldNames().subList(0, physical);
@@ -91,7 +100,8 @@ final class EventDecoder {
                             .toList(),
                     IntStream.range(0, physical)
                             .filter(column -> !layout.keyFields().contains(names.get(column)))
-                            .toArray());
+                            .toArray(),
+                    request.tableAsRead().physicalType().getFieldNames());
         }
     }
 
@@ -139,6 +149,10 @@ final class EventDecoder {
         int size = fetched.valueSize(next);
         try {
             if (size != Events.ABSENT) {
+                if (filter != null && !filter.isComplete(fetched, next)) {
+                    skippedRows++;
+                    return;
+                }
                 checkSize(size);
                 if (copier != null && copier.append(fetched, next, into)) {
                     endValueRow(into, Batch.INSERT);
@@ -207,6 +221,16 @@ final class EventDecoder {
     EventDecoder deletingUndecodableRows() {
         deletesUndecodableRows = true;
         return this;
+    }
+
+    /** This decoder, which from now on appends nothing for a row that was stored without a needed column. */
+    EventDecoder skippingIncompleteRows() {
+        filter = new ColumnFilter(columns.needed());
+        return this;
+    }
+
+    long skippedRows() {
+        return skippedRows;
     }
 
     /** This decoder, which from now on appends a row of kind {@link Batch#TRUNCATE} for a truncation if the condition holds. */

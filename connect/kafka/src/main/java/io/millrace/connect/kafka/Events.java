@@ -4,6 +4,7 @@ import io.millrace.connect.records.WrittenRows;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.RecordBatches;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +132,17 @@ final class Events {
         return parsed != null
                 ? parsed
                 : RecordBatches.headers(valueArray(event), valueStart(event) + Math.max(0, valueSize(event)));
+    }
+
+    /** The value of one header, which is cheaper than {@link #headers}; null if the event has none of that name. */
+    @Nullable
+    ByteBuffer header(int event, byte[] name) {
+        Headers parsed = all.headers[first + event];
+        if (parsed == null) {
+            return RecordBatches.header(valueArray(event), valueStart(event) + Math.max(0, valueSize(event)), name);
+        }
+        Header header = parsed.lastHeader(new String(name, StandardCharsets.UTF_8));
+        return header == null || header.value() == null ? null : ByteBuffer.wrap(header.value());
     }
 
     /** The rows that an event was encoded from, if this process has written it and still has them; else null. */

@@ -142,6 +142,11 @@ public abstract class FedConnector implements KafkaBackedConnector {
         return List.of();
     }
 
+    /** Like {@link #outdatedColumns}, for a connector whose stream may also leave columns out until they are read. */
+    protected StoredColumns storedColumns(String stored, String topic, TableDefinition asRead) {
+        return new StoredColumns(outdatedColumns(stored, topic, asRead), false, false);
+    }
+
     /** Whether its feed writes through a {@link io.millrace.connect.feed.PartitionMerger}. */
     protected boolean mergesPartitions() {
         return false;
@@ -329,13 +334,12 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 userClasses,
                 read(new TableOptions(tableOfFeed)).feed(),
                 () -> new FeedLog(topic, feed, table.name(), properties));
+        ColumnDemand columns = new ColumnDemand(this, properties, feed, asRead);
         return new FedSource.Part(
                 feed.writer(),
-                new FeedSubscription(table, asRead, tableOfFeed, topic, setup),
+                new FeedSubscription(table, asRead, tableOfFeed, topic, setup, columns::isUnmet),
                 new FeedPresence(properties, feed.writer()),
-                () -> StreamLog.storedTables(properties, feed.writer())
-                        .map(stored -> outdatedColumns(stored, feed.topic(), asRead))
-                        .orElse(List.of()));
+                columns);
     }
 
     private static List<ConfigOption<?>> optionsOfTopic(FeedTable fed) {
@@ -406,7 +410,8 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 },
                 metadata(request, options, holdsVersions));
         if (fed.isKeyed()) {
-            source.configureDecoders(EventDecoder::deletingUndecodableRows);
+            source.configureDecoders(
+                    decoder -> decoder.deletingUndecodableRows().skippingIncompleteRows());
         }
         source.configureDecoders(decoder -> decoder.usingWriterSchemas(
                 () -> new FeedSchemas(client(options), request.table().name())));

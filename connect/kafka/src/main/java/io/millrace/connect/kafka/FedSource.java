@@ -27,7 +27,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,15 +66,8 @@ final class FedSource implements DecodingSource {
         }
     }
 
-    /**
-     * @param writer see {@link FeedDirectory.Entry#writer}
-     * @param outdatedColumns see {@link FedConnector#outdatedColumns}
-     */
-    record Part(
-            String writer,
-            FeedSubscription subscription,
-            FeedPresence presence,
-            Supplier<List<String>> outdatedColumns) {}
+    /** @param writer see {@link FeedDirectory.Entry#writer} */
+    record Part(String writer, FeedSubscription subscription, FeedPresence presence, ColumnDemand columns) {}
 
     interface Lookup {
         /**
@@ -119,6 +111,9 @@ final class FedSource implements DecodingSource {
     @Override
     public List<SourceReader> createReaders(Map<String, Long> positions) throws Exception {
         if (leavesFeedToAnother()) {
+            if (restriction == null) {
+                awaitColumns(() -> {});
+            }
             String outdated = restriction == null ? whyOutdated() : null;
             if (outdated != null) {
                 throw new MillraceException(ErrorCode.NOT_FOUND, outdated);
@@ -193,9 +188,16 @@ final class FedSource implements DecodingSource {
     }
 
     @Override
+    public void awaitColumns(Runnable checkCanceled) throws InterruptedException {
+        for (Part part : isStreamed ? find(false).parts() : List.<Part>of()) {
+            part.columns().await(checkCanceled);
+        }
+    }
+
+    @Override
     public @Nullable String whyOutdated() throws InterruptedException {
         for (Part part : isStreamed ? find(false).parts() : List.<Part>of()) {
-            List<String> columns = part.outdatedColumns().get();
+            List<String> columns = part.columns().stored().lacking();
             if (!columns.isEmpty()) {
                 return "The copy of table " + part.subscription().table().name() + " lacks the current values of "
                         + String.join(", ", columns)

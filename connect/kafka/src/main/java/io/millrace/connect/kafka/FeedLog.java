@@ -207,5 +207,8 @@ final class FeedLog implements FeedOutput, AutoCloseable {
     @Override
     public void close() {
         writer.close();
+        if (stream != null) {
+            stream.close();
+        }
     }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +27,14 @@ final class FeedSubscription implements FeedReader {
     private final TableDefinition tableOfFeed;
     private final NewTopic topic;
     private final Setup setup;
+    private final BooleanSupplier lacksColumns;
     private final long sinceMillis = System.currentTimeMillis();
     private final CountDownLatch admission = new CountDownLatch(1);
+
+    /** Like {@link #admission}, but only after the feed has checked this reader. */
+    private final CountDownLatch check = new CountDownLatch(1);
+
+    private volatile @Nullable Boolean needsCheck;
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private volatile @Nullable SourceProblem warning;
     private volatile @Nullable SourceProblem progress;
@@ -43,17 +50,20 @@ final class FeedSubscription implements FeedReader {
      */
     record Setup(Map<String, String> options, ClassLoader classes, Supplier<Feed> feeds, Supplier<FeedLog> logs) {}
 
+    /** @param lacksColumns see {@link ColumnDemand#isUnmet} */
     FeedSubscription(
             TableDefinition table,
             TableDefinition tableAsRead,
             TableDefinition tableOfFeed,
             NewTopic topic,
-            Setup setup) {
+            Setup setup,
+            BooleanSupplier lacksColumns) {
         this.table = table;
         this.tableAsRead = tableAsRead;
         this.tableOfFeed = tableOfFeed;
         this.topic = topic;
         this.setup = setup;
+        this.lacksColumns = lacksColumns;
     }
 
     Setup setup() {
@@ -130,7 +140,25 @@ final class FeedSubscription implements FeedReader {
 
     @Override
     public void admit() {
+        check.countDown();
         admission.countDown();
+    }
+
+    /** Lets the pipeline read what the topic has, unless that lacks its columns: the table would then seem empty. */
+    void admitUnchecked() {
+        admission.countDown();
+    }
+
+    /** May ask the broker, so it is not called under a lock. */
+    private boolean awaitsCheck() {
+        if (check.getCount() > 0 && needsCheck == null) {
+            needsCheck = lacksColumns.getAsBoolean();
+        }
+        return isHeldBack();
+    }
+
+    private boolean isHeldBack() {
+        return check.getCount() > 0 && Boolean.TRUE.equals(needsCheck);
     }
 
     @Override
@@ -151,6 +179,7 @@ final class FeedSubscription implements FeedReader {
 
     void fail(Throwable reason) {
         failure.completeExceptionally(reason);
+        check.countDown();
         admission.countDown();
     }
 
@@ -159,7 +188,7 @@ final class FeedSubscription implements FeedReader {
     }
 
     private boolean isAdmitted() {
-        return admission.getCount() == 0;
+        return admission.getCount() == 0 && !isHeldBack();
     }
 
     /** Why the table is not up to date although its feed has not failed; null if it is. */
@@ -181,12 +210,15 @@ final class FeedSubscription implements FeedReader {
         if (hasFailed()) {
             awaitFailure();
         }
-        return isAdmitted();
+        return isAdmitted() && !awaitsCheck();
     }
 
     /** Waits until the topic may be read; throws if the table is refused instead. */
     void awaitAdmission() throws Exception {
         admission.await();
+        if (awaitsCheck()) {
+            check.await();
+        }
         if (hasFailed()) {
             awaitFailure();
         }

@@ -34,6 +34,7 @@ public final class ProjectFeeds implements AutoCloseable {
     private final String bootstrapServers;
     private final Supplier<String> project;
     private final BooleanSupplier areAllPipelinesRunning;
+    private final BooleanSupplier isPlanning;
     private final Thread thread = Threads.daemon("idle-streams", this::run);
 
     /** By name. */
@@ -54,20 +55,29 @@ public final class ProjectFeeds implements AutoCloseable {
         }
     }
 
-    private ProjectFeeds(String bootstrapServers, Supplier<String> project, BooleanSupplier areAllPipelinesRunning) {
+    private ProjectFeeds(
+            String bootstrapServers,
+            Supplier<String> project,
+            BooleanSupplier areAllPipelinesRunning,
+            BooleanSupplier isPlanning) {
         this.bootstrapServers = bootstrapServers;
         this.project = project;
         this.areAllPipelinesRunning = areAllPipelinesRunning;
+        this.isPlanning = isPlanning;
     }
 
     /**
      * To be called before the project's pipelines start.
      *
      * @param project differs between projects that share the broker; not called unless there is a stream
+     * @param isPlanning see {@link FeedStream#expectsReaders}
      */
     public static ProjectFeeds open(
-            String bootstrapServers, Supplier<String> project, BooleanSupplier areAllPipelinesRunning) {
-        ProjectFeeds feeds = new ProjectFeeds(bootstrapServers, project, areAllPipelinesRunning);
+            String bootstrapServers,
+            Supplier<String> project,
+            BooleanSupplier areAllPipelinesRunning,
+            BooleanSupplier isPlanning) {
+        ProjectFeeds feeds = new ProjectFeeds(bootstrapServers, project, areAllPipelinesRunning, isPlanning);
         OPEN.put(bootstrapServers, feeds);
         feeds.thread.start();
         return feeds;
@@ -82,6 +92,11 @@ public final class ProjectFeeds implements AutoCloseable {
     static boolean areAllPipelinesRunning(String bootstrapServers) {
         ProjectFeeds feeds = OPEN.get(bootstrapServers);
         return feeds != null && feeds.areAllPipelinesRunning.getAsBoolean();
+    }
+
+    static boolean isPlanning(String bootstrapServers) {
+        ProjectFeeds feeds = OPEN.get(bootstrapServers);
+        return feeds != null && feeds.isPlanning.getAsBoolean();
     }
 
     /** The last reader has left a stream. */

@@ -137,7 +137,7 @@ final class RunningFeed {
             if (running.runner == null) {
                 running.chooseRunner();
             } else if (running.runner.admitsAtOnce) {
-                reader.admit();
+                reader.admitUnchecked();
             }
             return running;
         }
@@ -295,7 +295,7 @@ final class RunningFeed {
             synchronized (RUNNING) {
                 admitsAtOnce = admits;
                 if (admits) {
-                    readers.forEach(FeedSubscription::admit);
+                    readers.forEach(FeedSubscription::admitUnchecked);
                 }
             }
         }

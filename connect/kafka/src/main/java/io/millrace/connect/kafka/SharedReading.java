@@ -89,8 +89,11 @@ final class SharedReading implements AutoCloseable {
 
     /** Decodes what the leader's consumer has fetched of a partition, with the columns of all readers. */
     SharedTail.Part decode(PartitionSplit split, Events events, long to) {
+        long skippedBefore = sharedDecoder.skippedRows();
         List<SourceBatch> batches = split.decodeAhead(events, to, sharedDecoder, builder);
-        boolean isClean = batches.stream().allMatch(batch -> batch.deadLetters().isEmpty());
+        // A reader of fewer columns may need the rows that were skipped.
+        boolean isClean = sharedDecoder.skippedRows() == skippedBefore
+                && batches.stream().allMatch(batch -> batch.deadLetters().isEmpty());
         return new SharedTail.Part(split.position(), to, events, isClean ? batches : null);
     }
 

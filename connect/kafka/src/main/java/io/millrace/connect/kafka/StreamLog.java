@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The topics of a stream. In {@value FeedLog#POSITIONS}, a stream has three records: under its name, and under its name followed by
  * {@value #TABLES} and {@value #RESOURCES}. {@link FeedDirectory} says which stream may write a topic.
  */
-final class StreamLog implements FeedStream {
+final class StreamLog implements FeedStream, AutoCloseable {
     static final String RESOURCES = " resources";
     private static final String TABLES = " tables";
 
@@ -41,6 +41,7 @@ final class StreamLog implements FeedStream {
     private final Map<String, Map<TopicPartition, Long>> ends = new HashMap<>();
 
     private final Map<String, @Nullable String> unwritten = new HashMap<>();
+    private @Nullable ColumnRequests requests;
 
     /** @param feed any of the stream's feeds */
     StreamLog(
@@ -212,6 +213,24 @@ final class StreamLog implements FeedStream {
     }
 
     @Override
+    public boolean expectsReaders() {
+        return ProjectFeeds.isPlanning(writer.properties().bootstrapServers());
+    }
+
+    @Override
+    public Map<String, Set<String>> requestedColumns() throws InterruptedException {
+        if (requests == null) {
+            requests = new ColumnRequests(name, writer);
+        }
+        return requests.read();
+    }
+
+    @Override
+    public void answerRequests() throws InterruptedException {
+        Objects.requireNonNull(requests).answer();
+    }
+
+    @Override
     public @Nullable Stored takeOverFormer(String topic, Predicate<Stored> hasTopic) throws InterruptedException {
         String former = formerOf(topic);
         if (former == null || !hasTopic.test(read(former))) {
@@ -272,5 +291,12 @@ final class StreamLog implements FeedStream {
     public void forEachKeyWhere(String topic, Predicate<Map<String, String>> headers, KeyAction action)
             throws InterruptedException {
         writer.forEachKeyWhere(topic, headers, action);
+    }
+
+    @Override
+    public void close() {
+        if (requests != null) {
+            requests.close();
+        }
     }
 }

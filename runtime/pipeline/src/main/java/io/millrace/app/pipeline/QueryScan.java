@@ -145,7 +145,7 @@ public final class QueryScan implements Scannable.Scan {
         List<GraphNode> nodes = new ArrayList<>(graph.nodes());
         for (GraphNode.SourceNode node : graph.sources()) {
             if (query.sources().stream().anyMatch(table -> table.name().equals(node.table()) && traits.isFed(table))) {
-                warnIfOutdated(node.source());
+                awaitColumns(graph, node.source());
                 nodes.set(
                         node.index(),
                         new GraphNode.SourceNode(
@@ -161,11 +161,15 @@ public final class QueryScan implements Scannable.Scan {
         return nodes.equals(graph.nodes()) ? graph : new Graph(nodes, graph.onError());
     }
 
-    private void warnIfOutdated(Source source) {
+    private void awaitColumns(Graph graph, Source source) {
         try {
+            source.awaitColumns(reader.cancellation()::checkWaiting);
             Optional.ofNullable(source.whyOutdated()).ifPresent(reader.warn());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the first read fails
+        } catch (RuntimeException e) {
+            graph.close();
+            throw e;
         }
     }
 

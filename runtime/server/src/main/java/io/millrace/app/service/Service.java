@@ -645,6 +645,14 @@ public final class Service implements PipelineControl, AutoCloseable {
         elsewhere.close();
     }
 
+    /** Whether some pipeline is starting and has no graph yet. */
+    public boolean isPlanning() {
+        return lastCatalog == null
+                || unsortedStatuses()
+                        .anyMatch(status -> status.state() == PipelineStatus.State.STARTING
+                                && status.nodes().isEmpty());
+    }
+
     /** Whether every pipeline runs its newest SQL, or has finished. */
     public boolean areAllPipelinesRunning() {
         return lastCatalog != null
