@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,15 @@ public interface FeedStream {
 
     /** The keys whose newest record is a row with matching headers. It reads the whole topic. */
     List<byte[]> keysWhere(String topic, Predicate<Map<String, String>> headers) throws InterruptedException;
+
+    /** How many offsets a topic has, which is at least the number of its rows. */
+    default long size(String topic) {
+        return 0;
+    }
+
+    /** Passes the key and the value of each record of a topic, the oldest first; the value of a deletion is null. Records may come again. */
+    default void forEachRecord(String topic, BiConsumer<byte[], byte @Nullable []> action)
+            throws InterruptedException {}
 
     /** Takes keys one at a time, and may write to the stream. */
     interface KeyAction {

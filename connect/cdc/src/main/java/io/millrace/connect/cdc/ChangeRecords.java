@@ -73,7 +73,10 @@ final class ChangeRecords {
     /** Null if no values are omitted, or the rows are those of a backfill, which may be newer than the log. */
     private final @Nullable RecentRows recent;
 
-    ChangeRecords(Catalog catalog, boolean isOfLog) {
+    private final StreamState state;
+
+    ChangeRecords(Catalog catalog, StreamState state, boolean isOfLog) {
+        this.state = state;
         this.catalog = catalog;
         this.recent = isOfLog && catalog.omitsValues() ? new RecentRows() : null;
     }
@@ -90,7 +93,7 @@ final class ChangeRecords {
     }
 
     /** The events for a row that was copied or changed: two if its key has changed, and none if it lacks a column of the key. */
-    List<FeedEvent> events(StreamTable table, Struct change) throws IOException, SQLException {
+    List<FeedEvent> events(StreamTable table, Struct change) throws IOException, SQLException, InterruptedException {
         Struct before = change.getStruct("before");
         Struct after = change.getStruct("after");
         if (table.keyless != null) {
@@ -145,7 +148,7 @@ final class ChangeRecords {
 
     /** Like {@link #events}, for a table whose key is not unique within a transaction. */
     void count(StreamTable table, Struct change, RowIdentity identity, NetChanges net)
-            throws IOException, SQLException {
+            throws IOException, SQLException, InterruptedException {
         Struct after = change.getStruct("after");
         // PostgreSQL leaves the old row out of an update that keeps the replica identity.
         Struct before =
@@ -258,7 +261,7 @@ final class ChangeRecords {
 
     /** Fills in the declared values that the log left out; returns false if the row no longer exists, so that its deletion follows. */
     private boolean complete(StreamTable table, Struct change, ObjectNode key, byte[] keyBytes, ObjectNode row)
-            throws IOException, SQLException {
+            throws IOException, SQLException, InterruptedException {
         List<String> missing = new ArrayList<>();
         for (Map.Entry<String, JsonNode> column : row.properties()) {
             if (PLACEHOLDERS.stream().anyMatch(column.getValue()::equals)) {
@@ -273,6 +276,9 @@ final class ChangeRecords {
         omit(table, row, column -> missing.contains(column) && !declared.contains(column));
         missing.retainAll(declared);
         byte[] previous = recent == null || missing.isEmpty() ? null : recent.get(table.topic, keyBytes);
+        if (previous == null && recent != null && !missing.isEmpty() && keepsKey(table, change, key)) {
+            previous = table.largeRows.get(keyBytes, state);
+        }
         if (previous != null) {
             JsonNode known = JSON.readTree(previous);
             missing.stream().filter(known::has).forEach(column -> row.set(column, known.get(column)));
@@ -285,6 +291,12 @@ final class ChangeRecords {
             table.mayBeAhead();
         }
         return found != Catalog.Completion.ROW_IS_GONE;
+    }
+
+    /** Debezium gives a change of the primary key as a deletion and an insertion. */
+    private boolean keepsKey(StreamTable table, Struct change, ObjectNode key) {
+        Struct before = change.getStruct("before");
+        return change.getString("op").equals("u") && (before == null || key.equals(key(table, before)));
     }
 
     private static byte[] bytes(StreamTable table, ObjectNode row) throws IOException {

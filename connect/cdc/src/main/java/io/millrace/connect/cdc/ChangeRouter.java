@@ -43,7 +43,7 @@ final class ChangeRouter implements AutoCloseable {
         this.checks = checks;
         this.catalog = catalog;
         this.tables = tables;
-        this.form = new ChangeRecords(catalog, backfill == null);
+        this.form = new ChangeRecords(catalog, state, backfill == null);
         this.backfill = backfill;
     }
 

@@ -235,7 +235,7 @@ final class DatabaseOrigin implements FeedOrigin {
         copy.inspection = table.inspection;
         return new Start(
                 stream.database(),
-                new ChangeRecords(stream.catalog(), false),
+                new ChangeRecords(stream.catalog(), stream.state(), false),
                 Backfill.settings(stream, List.of(table)),
                 table,
                 copy,

@@ -207,9 +207,10 @@ final class DatabaseStream implements AutoCloseable {
         } catch (Exception e) {
             throw Objects.requireNonNullElse(LogLostException.from(e), e);
         }
-        if (!records.isEmpty()) {
-            heardNanos = System.nanoTime();
-        } else if (hasConnected && database.hasFastHeartbeats() && System.nanoTime() - heardNanos > SILENCE_NANOS) {
+        if (records.isEmpty()
+                && hasConnected
+                && database.hasFastHeartbeats()
+                && System.nanoTime() - heardNanos > SILENCE_NANOS) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "the database has sent nothing for a minute");
         }
         running.router().applyUnread(running.reader().takeUnread());
@@ -238,6 +239,9 @@ final class DatabaseStream implements AutoCloseable {
             }
         }
         state.lag.afterRead();
+        if (!records.isEmpty()) {
+            heardNanos = System.nanoTime(); // applying them can take long
+        }
         return !records.isEmpty();
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecentRows {
     /** PostgreSQL stores no value outside a row that is smaller than 2 kB, unless {@code toast_tuple_target} was lowered. */
-    private static final int MIN_ROW_BYTES = 1_000;
+    static final int MIN_ROW_BYTES = 1_000;
 
     private static final long MAX_BYTES = 32L << 20;
 

@@ -11,6 +11,7 @@ import io.millrace.connect.kafka.StoredColumns;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -140,6 +141,7 @@ final class StreamTable {
 
     // Run state.
     List<TableReader> readers = List.of();
+    final LargeRows largeRows = new LargeRows(this);
 
     /** See {@link Conversions#withFreeScale}. */
     List<String> freeScales = List.of();
@@ -340,6 +342,7 @@ final class StreamTable {
 
     /** Frees what it keeps for a running stream. */
     void release() {
+        largeRows.close();
         if (keyless != null) {
             keyless.close();
         }
@@ -439,6 +442,12 @@ final class StreamTable {
         }
         open.add(event);
         openBytes += size(event);
+        largeRows.put(key, event.value());
+    }
+
+    /** The events of the open transaction that have not been written. */
+    List<FeedEvent> openEvents() {
+        return Collections.unmodifiableList(open);
     }
 
     /** From here on, the log has all rows of a table. */

@@ -269,6 +269,26 @@ class PostgresCopyTest {
         }
     }
 
+    @Test
+    void anUnchangedLargeValueComesFromTheTopic() throws Exception {
+        execute(
+                "CREATE TABLE letters (id int PRIMARY KEY, n int, body text); ALTER TABLE letters ALTER body SET STORAGE EXTERNAL;"
+                        + " INSERT INTO letters SELECT i, 0, repeat(i::text, 9000) FROM generate_series(1, 3) i;"
+                        + " CREATE USER clerk REPLICATION; GRANT SELECT ON letters TO clerk; CREATE PUBLICATION letters FOR TABLE letters");
+        Map<String, String> options = options("letters");
+        options.putAll(Map.of("username", "clerk", "slot.name", "letters"));
+        try (DeclaredTable letters = declare("letters", "id INT, n INT, body STRING", options)) {
+            letters.await("1, 0, " + "1".repeat(9000), "2, 0, " + "2".repeat(9000), "3, 0, " + "3".repeat(9000));
+            letters.awaitBoundary();
+            execute("REVOKE SELECT ON letters FROM clerk; GRANT SELECT (id) ON letters TO clerk"); // a query would fail
+            // The new column empties RecentRows.
+            execute(
+                    "UPDATE letters SET body = repeat('a', 9000) WHERE id = 1; UPDATE letters SET n = 1;"
+                            + " UPDATE letters SET body = repeat('b', 9000) WHERE id = 2; ALTER TABLE letters ADD more int; UPDATE letters SET n = 2");
+            letters.await("1, 2, " + "a".repeat(9000), "2, 2, " + "b".repeat(9000), "3, 2, " + "3".repeat(9000));
+        }
+    }
+
     private static DeclaredTable declare(String table, String columns, Map<String, String> options) throws Exception {
         return new DeclaredTable(new PostgresConnector(), broker.bootstrapServers(), table, columns, options);
     }

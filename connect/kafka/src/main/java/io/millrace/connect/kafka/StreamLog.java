@@ -4,6 +4,7 @@ import io.millrace.connect.feed.FeedEvent;
 import io.millrace.connect.feed.FeedStream;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.CompactedTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,9 +13,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
@@ -260,7 +263,27 @@ final class StreamLog implements FeedStream, AutoCloseable {
 
     @Override
     public boolean isEmpty(String topic) {
-        return Objects.requireNonNull(ends.get(topic)).values().stream().allMatch(end -> end == 0);
+        return size(topic) == 0;
+    }
+
+    @Override
+    public long size(String topic) {
+        return Objects.requireNonNull(ends.get(topic)).values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+
+    @Override
+    public void forEachRecord(String topic, BiConsumer<byte[], byte @Nullable []> action) throws InterruptedException {
+        writer.readAll(topic, new CompactedTopic.Listener() {
+            @Override
+            public void accept(ConsumerRecord<byte[], byte[]> record) {
+                action.accept(record.key(), record.value());
+            }
+
+            @Override
+            public void reset() {}
+        });
     }
 
     @Override
