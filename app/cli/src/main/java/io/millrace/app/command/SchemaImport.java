@@ -7,6 +7,7 @@ import io.millrace.app.foreign.ForeignServer;
 import io.millrace.app.foreign.SchemaFile;
 import io.millrace.app.foreign.ViewImport;
 import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.app.pipeline.ResumedText;
 import io.millrace.base.AtomicFile;
 import io.millrace.connect.feed.ForeignSchema;
 import io.millrace.connect.feed.SchemaSource;
@@ -17,6 +18,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,8 @@ final class SchemaImport {
     private final ForeignSchema.@Nullable Views views;
     private final List<Problem> ofServer;
     private final List<Problem> ofTables;
+    private final SchemaSource.Size size;
+    private final SchemaSource.Size sizeRead;
 
     /** Everything is read first, so that a failure leaves no files. */
     SchemaImport(ForeignServer server, SchemaSource.Inspector database, boolean withViews) {
@@ -36,6 +41,13 @@ final class SchemaImport {
         this.schema = server.describe(database);
         this.views = withViews ? database.views() : null;
         this.ofTables = DatabaseComparison.problems(server, schema, database);
+        this.size = database.size(schema.tables());
+        Set<String> read = views == null
+                ? Set.of()
+                : views.views().stream().flatMap(view -> view.reads().stream()).collect(Collectors.toSet());
+        this.sizeRead = database.size(schema.tables().stream()
+                .filter(table -> read.contains(table.schema() + "." + table.name()))
+                .toList());
     }
 
     /** Returns whether the server's settings let its log be read. */
@@ -45,6 +57,12 @@ final class SchemaImport {
         write(project.folder(), server.file(), text);
         System.out.println(project.folder().resolve(server.file()).normalize() + ": "
                 + count(schema.tables().size(), "table"));
+        if (size.rows() > 0) {
+            System.out.println("  They have " + text(size) + ". "
+                    + (sizeRead.rows() > 0
+                            ? "The database's views need a copy of " + text(sizeRead) + " at most."
+                            : "A table is copied when a view reads it."));
+        }
         if (!before.isEmpty()) {
             SchemaFile.changes(before, text).forEach(change -> System.out.println("  " + change));
         }
@@ -58,6 +76,11 @@ final class SchemaImport {
         list("Change this before a view reads these tables", ofTables.stream());
         list("Change this before any table can be read", ofServer.stream().filter(Problem::isError));
         return ofServer.stream().noneMatch(Problem::isError);
+    }
+
+    private static String text(SchemaSource.Size size) {
+        return String.format(Locale.ROOT, "about %,d %s", size.rows(), size.rows() == 1 ? "row" : "rows")
+                + (size.bytes() > 0 ? " (" + ResumedText.size(size.bytes()) + ")" : "");
     }
 
     private static void writeViews(Path folder, ViewImport.Result result, String zone) {

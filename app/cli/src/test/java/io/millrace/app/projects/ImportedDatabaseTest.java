@@ -205,10 +205,12 @@ class ImportedDatabaseTest {
         try (PostgresServer database = PostgresServer.start("wal_level=logical")) {
             database.execute("""
                     CREATE TABLE notes (id int PRIMARY KEY, a int, b int, c int, d int, e int, f int);
-                    INSERT INTO notes SELECT generate_series(1, 1000), 1, 2, 3, 4, 5, 6; ANALYZE notes;
+                    INSERT INTO notes SELECT generate_series(1, 1000), 1, 2, 3, 4, 5, 6;
+                    CREATE TABLE unread AS SELECT generate_series(1, 500) AS id; ANALYZE notes, unread;
                     CREATE VIEW of_a AS SELECT sum(a) FROM notes; CREATE VIEW of_b AS SELECT sum(b) FROM notes""");
             String url = "postgresql://postgres@127.0.0.1:" + database.port() + "/postgres";
-            CommandRun.succeed("init", folder.toString(), "--from", url, "--views");
+            assertThat(CommandRun.succeed("init", folder.toString(), "--from", url, "--views"))
+                    .contains("They have about 1,500 rows", "a copy of about 1,000 rows");
             Path edited = folder.resolve("edited.sql");
             String view = "CREATE MATERIALIZED VIEW edited AS SELECT sum(coalesce(%s, -1)) AS total FROM notes";
             Files.writeString(edited, view.formatted("c"));

@@ -28,6 +28,11 @@ public interface SchemaSource {
         /** Of all schemas. */
         ForeignSchema.Views views();
 
+        /** An estimate from the database's statistics, which scans no table. */
+        default Size size(List<ForeignSchema.Table> tables) {
+            return Size.UNKNOWN;
+        }
+
         /** What keeps any table from being read. */
         List<Problem> checkServer();
 
@@ -36,6 +41,15 @@ public interface SchemaSource {
 
         @Override
         void close();
+    }
+
+    /** The size of some tables without their indexes. A part is 0 if the database has no statistics for it. */
+    record Size(long rows, long bytes) {
+        public static final Size UNKNOWN = new Size(0, 0);
+
+        public Size plus(Size other) {
+            return new Size(rows + other.rows, bytes + other.bytes);
+        }
     }
 
     /**

@@ -86,12 +86,13 @@ abstract class Backfill implements AutoCloseable {
 
     /** Records where the copy of one of the database's tables resumes; a null key keeps the previous place. */
     static void notePlace(StreamTable table, String source, @Nullable List<String> key) {
+        if (key == null) {
+            return;
+        }
         StreamTable.Copy copy = Objects.requireNonNull(table.copy);
         Map<String, List<String>> after = new HashMap<>(copy.after());
-        if (key != null) {
-            after.put(source, key);
-        }
-        table.copy = new StreamTable.Copy(copy.start(), after, copy.wasEmpty());
+        after.put(source, key);
+        table.copy = new StreamTable.Copy(copy.start(), after, copy.wasEmpty(), table.copiedRows);
         if (!after.equals(copy.after()) && table.changedBytes() > MAX_CHANGED_BYTES) {
             table.setBackfill(null);
         }

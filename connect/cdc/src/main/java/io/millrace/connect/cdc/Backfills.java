@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** Starts the {@link Backfill}s that the tables of a stream need, and tries those again that fail. Used by the stream's thread. */
@@ -36,10 +37,23 @@ final class Backfills implements AutoCloseable {
             if (first.phase() == Phase.DRAINING) {
                 running.add(DebeziumBackfill.drain(context, first));
             } else if (PostgresCopy.supports(Backfill.copyConfig(first))) {
-                running.add(new PostgresBackfill(context, first));
+                startCopy(new PostgresBackfill(context, first));
             } else {
-                running.add(DebeziumBackfill.copy(context, batch(first, due)));
+                startCopy(DebeziumBackfill.copy(context, batch(first, due)));
             }
+        }
+    }
+
+    private void startCopy(Backfill copy) throws SQLException {
+        running.add(copy);
+        for (StreamTable table : copy.tables()) {
+            long totalRows = 0;
+            for (String source : table.sourceNames()) {
+                String[] parts = source.split("\\.", 2);
+                totalRows += context.catalog().size(parts[0], parts[1]).rows();
+            }
+            table.copiedRows = Objects.requireNonNull(table.copy).rows();
+            table.progress = new CopyProgress(totalRows, table.copiedRows, System.nanoTime());
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.connect.cdc;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.connect.feed.FeedStream;
+import io.millrace.connect.feed.SchemaSource;
 import io.millrace.dataflow.TableDefinition;
 import java.sql.SQLException;
 import java.util.List;
@@ -124,6 +125,9 @@ interface Catalog extends AutoCloseable {
 
     /** Called with each inspection while changes are read, to let the database discard the log that was read. */
     void releaseLog() throws SQLException;
+
+    /** Estimates the size of a table with its partitions, without waiting for its locks where the database allows that. */
+    SchemaSource.Size size(String schema, String table) throws SQLException;
 
     /** Whether a partition is known to have no rows. */
     boolean isEmpty(String sqlName) throws SQLException;

@@ -71,6 +71,13 @@ final class DatabaseInspector implements SchemaSource.Inspector {
     }
 
     @Override
+    public SchemaSource.Size size(List<ForeignSchema.Table> tables) {
+        return tables.stream()
+                .map(table -> ask(() -> catalog.size(table.schema(), table.name())))
+                .reduce(SchemaSource.Size.UNKNOWN, SchemaSource.Size::plus);
+    }
+
+    @Override
     public List<Problem> checkServer() {
         return Stream.concat(
                         problems(true, ask(reader::checkServer)).stream(),

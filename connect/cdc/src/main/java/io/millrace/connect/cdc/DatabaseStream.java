@@ -7,7 +7,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -16,12 +15,15 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads a database's log for all of its tables, and moves each table through its {@link Phase}s. Debezium is restarted at the last
  * boundary when a table joins or leaves. It runs on the feed's thread.
  */
 final class DatabaseStream implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseStream.class);
     private static final long WAIT_MILLIS = 100;
     private static final long WRITERS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long CLOCK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -276,7 +278,7 @@ final class DatabaseStream implements AutoCloseable {
             table.hasOutdatedKeys = false;
         }
         table.enter(Phase.COPYING);
-        table.copy = new StreamTable.Copy(state.log.end(table.topic), Map.of(), state.log.isEmpty(table.topic));
+        table.copy = new StreamTable.Copy(state.log.end(table.topic), Map.of(), state.log.isEmpty(table.topic), 0);
     }
 
     /** Sets the horizons that are missing, and starts backfills. */
@@ -351,6 +353,9 @@ final class DatabaseStream implements AutoCloseable {
 
     private void report(StreamTable table) {
         String progress = table.readers.isEmpty() ? null : progress(table);
+        if (progress != null && table.progress != null && table.progress.takeLogTurn(System.nanoTime())) {
+            LOG.info("Table {} {}.", table.name(), progress);
+        }
         for (TableReader reader : table.readers) {
             reader.reader()
                     .reportProgress(
@@ -367,7 +372,10 @@ final class DatabaseStream implements AutoCloseable {
             case CURRENT -> null;
             case CATCHING_UP -> table.nanosInPhase() < BRIEF_NANOS ? null : "is catching up with the database's log";
             case COPYING ->
-                String.format(Locale.ROOT, "is being copied from the database: %,d rows so far", table.copiedRows);
+                table.progress == null
+                        ? "is waiting for its turn to be copied"
+                        : "is being copied from the database: "
+                                + table.progress.text(table.copiedRows, System.nanoTime());
             case IMPORTED, DRAINING -> "is moving to the stream of its database";
             case WAITING -> {
                 if (table.inspection != null && !isPublished(table)) {

@@ -6,6 +6,7 @@ import io.millrace.connect.cdc.SourceTable.Column;
 import io.millrace.connect.cdc.SourceTable.Kind;
 import io.millrace.connect.cdc.SourceTable.RowIdentity;
 import io.millrace.connect.feed.FeedStream;
+import io.millrace.connect.feed.SchemaSource;
 import io.millrace.dataflow.TableDefinition;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -520,6 +521,16 @@ final class MysqlCatalog implements Catalog {
     @Override
     public boolean isEmpty(String sqlName) throws SQLException {
         return connection.first("SELECT 1 FROM " + sqlName + " LIMIT 1") == null;
+    }
+
+    @Override
+    public SchemaSource.Size size(String schema, String table) throws SQLException {
+        Row size = connection.only(
+                "SELECT SUM(table_rows) AS row_count, SUM(data_length) AS bytes FROM information_schema.tables"
+                        + " WHERE table_schema = ? AND table_name = ?",
+                schema,
+                table);
+        return new SchemaSource.Size(size.number("row_count"), size.number("bytes"));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.millrace.base.Json;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.connect.cdc.PostgresTables.Table;
 import io.millrace.connect.feed.FeedStream;
+import io.millrace.connect.feed.SchemaSource;
 import io.millrace.dataflow.TableDefinition;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -44,6 +45,15 @@ final class PostgresCatalog implements Catalog {
             WHERE l.locktype = 'relation' AND l.granted AND l.mode NOT IN ('AccessShareLock', 'RowShareLock', 'ShareUpdateExclusiveLock', 'SIReadLock')
               AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())
               AND (l.relation = to_regclass(?) OR l.relation IN (SELECT relid FROM pg_partition_tree(to_regclass(?))))""";
+
+    /** A table that was never analyzed has only the counters of its writes. */
+    private static final String SIZE = """
+            WITH RECURSIVE tree (oid) AS (
+              SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE n.nspname = ? AND c.relname = ?
+              UNION SELECT c.oid FROM tree JOIN pg_inherits i ON i.inhparent = tree.oid JOIN pg_class c ON c.oid = i.inhrelid AND c.relispartition)
+            SELECT sum(CASE WHEN c.reltuples > 0 THEN c.reltuples::bigint ELSE pg_stat_get_live_tuples(c.oid) END) AS row_count,
+              sum(c.relpages::bigint + coalesce(t.relpages, 0)) * current_setting('block_size')::int AS bytes
+            FROM tree JOIN pg_class c USING (oid) LEFT JOIN pg_class t ON t.oid = c.reltoastrelid WHERE c.relkind = 'r'""";
 
     private static final String LOCK_NOT_AVAILABLE = "55P03";
 
@@ -425,6 +435,12 @@ final class PostgresCatalog implements Catalog {
     @Override
     public void releaseLog() throws SQLException {
         slot().heartbeat();
+    }
+
+    @Override
+    public SchemaSource.Size size(String schema, String table) throws SQLException {
+        Row size = connection.only(SIZE, schema, table);
+        return new SchemaSource.Size(size.number("row_count"), size.number("bytes"));
     }
 
     @Override

@@ -70,8 +70,9 @@ final class StreamTable {
      * @param start where the topic ended when it began; rows before that are deleted at its end
      * @param after for each table that it has begun, the key of the last row, in SQL
      * @param wasEmpty whether the topic was empty before
+     * @param rows how many it has read up to there; 0 in what earlier releases stored
      */
-    record Copy(String start, Map<String, List<String>> after, boolean wasEmpty) {}
+    record Copy(String start, Map<String, List<String>> after, boolean wasEmpty, long rows) {}
 
     /**
      * @param id see {@link FeedStream#open}
@@ -181,6 +182,10 @@ final class StreamTable {
     int backfillFailures;
     long backfillDueNanos = System.nanoTime();
     long copiedRows;
+
+    /** Null unless a copy runs. */
+    @Nullable
+    CopyProgress progress;
 
     /** How often it has started over in this run. */
     long restarts;
@@ -421,6 +426,7 @@ final class StreamTable {
 
     void setBackfill(@Nullable Backfill next) {
         backfill = next;
+        progress = null;
         if (keyless != null && next != null) {
             keyless.beginScan();
         }

@@ -48,7 +48,7 @@ class StreamStateTest {
                                         Set.of(),
                                         Map.of("id", "5f0c2b9e"),
                                         null),
-                                new StreamTable.Copy("0:0", Map.of("public.orders", List.of("'4711'")), true),
+                                new StreamTable.Copy("0:0", Map.of("public.orders", List.of("'4711'")), true, 0),
                                 new StreamTable.Former(Map.of("slot.name", "millrace_orders"), Map.of("lsn", 7L)),
                                 false,
                                 null,

@@ -228,10 +228,11 @@ final class NativeRun implements RunningPipeline {
         if (pipeline.failure() != null) {
             return pipeline.failure().getMessage();
         }
-        if (state() != PipelineStatus.State.RUNNING) {
-            return null;
-        }
         String waitingFor = unavailable();
+        String progress = waitingFor == null ? SourceProblems.progress(graph) : null;
+        if (progress != null || state() != PipelineStatus.State.RUNNING) {
+            return progress;
+        }
         for (GraphNode.SourceNode source : graph.sources()) {
             waitingFor = waitingFor == null && !isStalled ? source.source().blockedBy() : waitingFor;
         }
