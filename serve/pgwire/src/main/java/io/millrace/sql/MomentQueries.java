@@ -54,7 +54,8 @@ public final class MomentQueries {
                     throw new SqlFailure(SqlState.NOT_SUPPORTED, warning);
                 },
                 Instant.now(),
-                null);
+                null,
+                database.relations().pinned());
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> read(query, context, names, rows), task -> WireServer.start("millrace-sql-verify", task));
         try {

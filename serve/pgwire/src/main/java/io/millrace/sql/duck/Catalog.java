@@ -116,7 +116,7 @@ final class Catalog {
                 DELETE FROM known_relations WHERE relation_schema <> 'pg_catalog';
                 INSERT INTO known_relations SELECT oid, relname, served_schema FROM pg_class_rows;""");
         Map<String, Scannable> bySignature = new HashMap<>();
-        now.forEach(table -> bySignature.put(TableScan.signature(table), Scannable.of(table, List.of())));
+        now.forEach(table -> bySignature.put(ScanSql.signature(table), Scannable.of(table, List.of())));
         execute("BEGIN");
         try (TableScan.Reading unused = new TableScan.Reading(bySignature::get, () -> {})) {
             execute(sql.toString());
@@ -168,10 +168,10 @@ final class Catalog {
                 .forEach(name -> sql.append("DROP VIEW IF EXISTS public." + Token.name(name) + ";"));
         for (TableDescriptor table : now) {
             if (changed.contains(table.name())) {
-                sql.append(view(table.name(), TableScan.select(table, table.columns())));
+                sql.append(view(table.name(), ScanSql.select(table, table.columns())));
                 sql.append(
                         GeneratedKey.isIn(table)
-                                ? view(GeneratedKey.relation(table), TableScan.select(table, table.storedColumns()))
+                                ? view(GeneratedKey.relation(table), ScanSql.select(table, table.storedColumns()))
                                 : "");
             }
         }

@@ -80,7 +80,7 @@ public final class DuckDatabase implements AutoCloseable {
         return new PrintedQuery(
                 query,
                 catalog,
-                name -> TableScan.call(Objects.requireNonNull(catalog.read().get(name))),
+                name -> ScanSql.call(Objects.requireNonNull(catalog.read().get(name))),
                 ValueSizes.maxValueBytes(memoryBytes));
     }
 

@@ -85,7 +85,7 @@ final class DuckQuery implements Rows {
         this.database = database;
         this.context = context;
         this.betweenChunks = betweenChunks;
-        this.unserved = new UnservedRelations(database, database.relations().pinned(), context);
+        this.unserved = new UnservedRelations(database, context);
         this.query = printed != null ? new DuckText(tokens.rest()) : Dialect.translate(tokens.rest(), context);
         this.text = isExplained ? query.between(explain, "") : query;
         this.memory = new NativeMemory(database.memoryBytes());
@@ -145,7 +145,7 @@ final class DuckQuery implements Rows {
                 DuckConnection.execute(
                         connection.jdbc(),
                         "SET VARIABLE session = "
-                                + Token.string(SessionValues.variable(context, unserved.project(), text.sql())));
+                                + Token.string(SessionValues.variable(context, context.relations(), text.sql())));
             }
             if (isStrict) {
                 new StrictTypes(query).check(tree, connection.jdbc());
@@ -204,7 +204,7 @@ final class DuckQuery implements Rows {
     private Scannable scan(String signature) {
         Scannable table = Optional.ofNullable(printed)
                 .flatMap(PrintedQuery::computed)
-                .filter(result -> TableScan.signature(result.descriptor()).equals(signature))
+                .filter(result -> ScanSql.signature(result.descriptor()).equals(signature))
                 .map(result -> result.rows().apply(unserved.reader()))
                 .orElseGet(() -> table(signature));
         scanned.put(signature, table.descriptor());
@@ -213,7 +213,7 @@ final class DuckQuery implements Rows {
 
     private Scannable table(String signature) {
         TableMoment table = context.tables().values().stream()
-                .filter(one -> TableScan.signature(one.descriptor()).equals(signature))
+                .filter(one -> ScanSql.signature(one.descriptor()).equals(signature))
                 .findFirst()
                 .orElse(null);
         if (table == null) {

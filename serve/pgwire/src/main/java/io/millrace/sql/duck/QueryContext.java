@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param isWritable whether the session may write the table of a name, if it may read it
  * @param settings by name, whatever its case
  * @param warn tells the client something about the result
+ * @param relations the version of the catalog that the statement has pinned
  */
 public record QueryContext(
         Map<String, TableMoment> tables,
@@ -33,7 +34,8 @@ public record QueryContext(
         Cancellation cancellation,
         Consumer<String> warn,
         Instant transactionStart,
-        ProjectRelations.@Nullable TransactionRows transactionRows) {
+        ProjectRelations.@Nullable TransactionRows transactionRows,
+        ProjectRelations relations) {
 
     /** The same with other rows for one table. */
     public QueryContext replacing(Scannable other) {
@@ -48,6 +50,7 @@ public record QueryContext(
                 cancellation,
                 warn,
                 transactionStart,
-                transactionRows);
+                transactionRows,
+                relations);
     }
 }

@@ -4,22 +4,16 @@ import io.millrace.serve.store.ChunkReader;
 import io.millrace.serve.store.ColumnVector;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.store.ValueType;
-import io.millrace.serve.table.TableColumn;
-import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.GeneratedKey;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.type.BaseType;
-import io.millrace.sql.type.SqlType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -38,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * their own types, except what the driver has no typed vector for: the view converts times of day, bytes and nested values. DuckDB binds a query on the thread that prepares it, which is how a scan learns what moment to read.
  */
 final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.Position, Object> {
-    private static final String NAME = "millrace_rows";
     private static final ThreadLocal<Reading> READING = new ThreadLocal<>();
 
     private TableScan() {}
@@ -51,7 +44,7 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         private final @Nullable Reading outer = READING.get();
         private volatile @Nullable SqlFailure failure;
 
-        /** @param tables by {@link #signature} */
+        /** @param tables by {@link ScanSql#signature} */
         Reading(Function<String, Scannable> tables, Runnable betweenChunks) {
             this.tables = tables;
             this.betweenChunks = betweenChunks;
@@ -128,47 +121,12 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
 
     static void register(Connection connection) throws SQLException {
         try (DuckDBTableFunctionBuilder builder = DuckDBFunctions.tableFunction()) {
-            builder.withName(NAME)
+            builder.withName(ScanSql.FUNCTION)
                     .withParameter(String.class)
                     .withProjectionPushdown()
                     .withFunction(new TableScan())
                     .register(connection);
         }
-    }
-
-    /** What a view knows its table by. It changes with the columns. */
-    static String signature(TableDescriptor table) {
-        return table.name() + GeneratedKey.withColumns(table);
-    }
-
-    static boolean isSignatureOf(String signature, String table) {
-        return signature.startsWith(table + "[");
-    }
-
-    /** The FROM item, whose columns are {@code c0}, {@code c1}, … */
-    static String call(TableDescriptor table) {
-        return NAME + "(" + Token.string(signature(table)) + ")";
-    }
-
-    /** The query of a table's view, which has the first of its stored columns. */
-    static String select(TableDescriptor table, List<TableColumn> columns) {
-        StringJoiner items = new StringJoiner(", ", "SELECT ", " FROM " + call(table) + " AS stored");
-        for (int i = 0; i < columns.size(); i++) {
-            SqlType type = SqlType.ofFlink(columns.get(i).type());
-            String stored = "stored.c" + i;
-            String value;
-            if (type.isArray()) {
-                value = stored + "::JSON::" + type.duckName();
-            } else if (type.base() == BaseType.BYTEA) {
-                value = "from_base64(" + stored + ")";
-            } else if (type.base() == BaseType.TIME) {
-                value = "TIME '00:00:00' + to_microseconds(" + stored + ")";
-            } else {
-                value = stored + "::" + type.duckName();
-            }
-            items.add(value + " AS " + Token.name(columns.get(i).name()));
-        }
-        return items.toString();
     }
 
     @Override

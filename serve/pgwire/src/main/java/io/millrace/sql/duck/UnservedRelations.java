@@ -28,8 +28,8 @@ final class UnservedRelations {
     private final QueryContext context;
     private final Map<String, SqlFailure> failures = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-    UnservedRelations(DuckDatabase database, ProjectRelations project, QueryContext context) {
-        this.project = project;
+    UnservedRelations(DuckDatabase database, QueryContext context) {
+        this.project = context.relations();
         this.database = database;
         this.context = context;
     }
@@ -82,10 +82,6 @@ final class UnservedRelations {
         }
     }
 
-    ProjectRelations project() {
-        return project;
-    }
-
     private static void addTables(JsonNode node, Set<String> names) {
         if (node.path("type").asText().equals("BASE_TABLE")) {
             names.add(node.path("table_name").asText());
@@ -93,17 +89,13 @@ final class UnservedRelations {
         node.forEach(child -> addTables(child, names));
     }
 
-    /** Null if none has this {@linkplain TableScan#signature signature}. */
+    /** Null if none has this {@linkplain ScanSql#signature signature}. */
     @Nullable
     Scannable find(String signature) {
-        // A query that was bound before the last change of the project can run if the columns are still the same.
-        all().stream()
-                .filter(relation ->
-                        relation.descriptor() == null && TableScan.isSignatureOf(signature, relation.name()))
-                .forEach(relation -> project.describe(relation.name(), true));
+
         for (Relation relation : all()) {
             TableDescriptor columns = relation.descriptor();
-            if (columns != null && TableScan.signature(columns).equals(signature)) {
+            if (columns != null && ScanSql.signature(columns).equals(signature)) {
                 Scannable rows = project.rows(relation.name(), reader());
                 return rows.descriptor().equals(columns) ? rows : null;
             }

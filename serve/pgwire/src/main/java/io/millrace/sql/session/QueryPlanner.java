@@ -47,7 +47,7 @@ final class QueryPlanner {
     /** Whether the binder gets the query first. */
     boolean applies() {
         return !DuckDatabase.hasOwnTemplate(statement)
-                && (session.database().relations().isPostgres()
+                && (session.relations().isPostgres()
                         || session.tables().clientTypes() == ClientTypes.POSTGRES
                         || new TypedColumns(statement, namedTables()).hasStrictType()
                         || EngineQuery.calls(statement, catalog()::isPython));
@@ -92,8 +92,7 @@ final class QueryPlanner {
             }
         }
         EngineQuery query = EngineQuery.of(
-                statement.subList(explain.size(), statement.size()), arguments, text -> session.database()
-                        .relations()
+                statement.subList(explain.size(), statement.size()), arguments, text -> session.relations()
                         .compute(
                                 text,
                                 session.names().path(),
@@ -115,7 +114,7 @@ final class QueryPlanner {
     }
 
     private ReadCatalog catalog() {
-        ProjectRelations project = session.database().relations().pinned();
+        ProjectRelations project = session.relations();
         return new ReadCatalog(
                 project.definitions(),
                 name -> table(project, name),
@@ -147,7 +146,7 @@ final class QueryPlanner {
 
     /** The tables, views and sources that the query names. */
     List<TableDescriptor> namedTables() {
-        ProjectRelations project = session.database().relations().pinned();
+        ProjectRelations project = session.relations();
         return Stream.concat(
                         session.tables().descriptors().filter(table -> SqlTables.isNamed(table.name(), statement)),
                         project.list().stream()

@@ -97,6 +97,9 @@ public final class Session implements AutoCloseable {
 
     private Runnable sendWarnings = () -> {};
 
+    /** Null until the present statement needs it. */
+    private @Nullable ProjectRelations relations;
+
     public Session(
             ServedTables tables,
             TableRights rights,
@@ -222,6 +225,7 @@ public final class Session implements AutoCloseable {
 
     /** A query message has ended, or the messages up to a Sync. */
     public void endMessage() {
+        relations = null;
         mayRollBack = false;
         transaction.setImplicitBlock(false);
         if (writes != null) {
@@ -231,7 +235,7 @@ public final class Session implements AutoCloseable {
 
     /** @param declared the types of parameters, as far as the client has named them */
     public Prepared prepare(List<Token> statement, List<@Nullable SqlType> declared) {
-        startClock();
+        beginRequest();
         Tokens tokens = new Tokens(statement);
         Prepared prepared =
                 switch (tokens.peek().sql()) {
@@ -320,7 +324,7 @@ public final class Session implements AutoCloseable {
                     SqlState.FAILED_TRANSACTION, "a statement of this transaction has failed", "Send ROLLBACK first.");
         }
         requireArguments(statement, arguments.size());
-        startClock();
+        beginRequest();
         transaction.beginStatement();
         warnings.clear();
         return statement.run(arguments);
@@ -344,9 +348,23 @@ public final class Session implements AutoCloseable {
         }
     }
 
+    /** A statement is about to be prepared, described or run. Its timeout starts, and it gets the newest catalog. */
+    public void beginRequest() {
+        relations = null;
+        startClock();
+    }
+
     /** The timeout of statements counts from now. */
     public void startClock() {
         cancellation.allow(settings().timeoutMillis());
+    }
+
+    /** The version of the catalog with which the present statement is both planned and run. */
+    ProjectRelations relations() {
+        if (relations == null) {
+            relations = database.relations().pinned();
+        }
+        return relations;
     }
 
     /** Chooses what a query reads. Called once each time that it runs. */
@@ -367,7 +385,7 @@ public final class Session implements AutoCloseable {
     /** With the names of the tables behind its plain views. A serializable transaction also depends on those behind materialized ones. */
     private List<Token> withInputs(List<Token> statement) {
         List<Token> all = new ArrayList<>(statement);
-        database.relations()
+        relations()
                 .inputsOf(
                         statement.stream()
                                 .filter(Token::isName)
@@ -446,7 +464,8 @@ public final class Session implements AutoCloseable {
                 cancellation,
                 this::warn,
                 transaction.startTime(),
-                transactionRows(moments));
+                transactionRows(moments),
+                relations());
     }
 
     private boolean mayWrite(String table) {

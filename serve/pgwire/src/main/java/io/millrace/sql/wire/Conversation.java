@@ -67,7 +67,7 @@ final class Conversation implements AutoCloseable {
         if (isSkipping && message.type() != 'S') {
             return false;
         }
-        session.startClock();
+        session.beginRequest();
         try {
             dispatch(message);
         } catch (SqlFailure e) {

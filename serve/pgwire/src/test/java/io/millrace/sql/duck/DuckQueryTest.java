@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.Shop;
 import io.millrace.sql.table.Cancellation;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.Statements;
@@ -38,7 +39,8 @@ class DuckQueryTest {
                     cancellation,
                     warning -> {},
                     Instant.EPOCH,
-                    null),
+                    null,
+                    ProjectRelations.NONE),
             () -> {});
 
     @AfterEach

@@ -1,0 +1,48 @@
+package io.millrace.sql.duck;
+
+import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.table.GeneratedKey;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.type.BaseType;
+import io.millrace.sql.type.SqlType;
+import java.util.List;
+import java.util.StringJoiner;
+
+/** The SQL that calls {@link TableScan}. It uses no class of DuckDB, because queries are also planned where that is not installed. */
+final class ScanSql {
+    static final String FUNCTION = "millrace_rows";
+
+    private ScanSql() {}
+
+    /** What a view knows its table by. It changes with the columns. */
+    static String signature(TableDescriptor table) {
+        return table.name() + GeneratedKey.withColumns(table);
+    }
+
+    /** The FROM item, whose columns are {@code c0}, {@code c1}, … */
+    static String call(TableDescriptor table) {
+        return FUNCTION + "(" + Token.string(signature(table)) + ")";
+    }
+
+    /** The query of a table's view, which has the first of its stored columns. */
+    static String select(TableDescriptor table, List<TableColumn> columns) {
+        StringJoiner items = new StringJoiner(", ", "SELECT ", " FROM " + call(table) + " AS stored");
+        for (int i = 0; i < columns.size(); i++) {
+            SqlType type = SqlType.ofFlink(columns.get(i).type());
+            String stored = "stored.c" + i;
+            String value;
+            if (type.isArray()) {
+                value = stored + "::JSON::" + type.duckName();
+            } else if (type.base() == BaseType.BYTEA) {
+                value = "from_base64(" + stored + ")";
+            } else if (type.base() == BaseType.TIME) {
+                value = "TIME '00:00:00' + to_microseconds(" + stored + ")";
+            } else {
+                value = stored + "::" + type.duckName();
+            }
+            items.add(value + " AS " + Token.name(columns.get(i).name()));
+        }
+        return items.toString();
+    }
+}
