@@ -27,7 +27,7 @@ record SecuredSample(Path sample, Path project, Path secure) {
                 Files.createDirectories(project.resolve(".venv/bin")).resolve("python"),
                 PythonProject.interpreter().toAbsolutePath());
         Files.setPosixFilePermissions(sample, PosixFilePermissions.fromString("rwxr-xr-x"));
-        addCertificate();
+        CommandRun.succeed("secure", project.toString(), "--into", secure.toString()); // the sample has no keys
         List<String> all = new ArrayList<>(List.of(options));
         all.addAll(
                 List.of("--secure=" + secure, "--outside-port=0", "--allow-ddl", "--jwt-secret=" + Signatures.SECRET));
@@ -47,14 +47,6 @@ record SecuredSample(Path sample, Path project, Path secure) {
                         .doesNotContain("copied", "from scratch");
             }
         }
-    }
-
-    /** The command takes a folder without a certificate for a new one, and would replace the passwords. */
-    private void addCertificate() throws Exception {
-        Path users = secure.resolve("users.json");
-        byte[] stored = Files.readAllBytes(users);
-        CommandRun.succeed("secure", project.toString(), "--into", secure.toString());
-        Files.write(users, stored);
     }
 
     private static void hasItsRows(RunningFolder up) throws Exception {

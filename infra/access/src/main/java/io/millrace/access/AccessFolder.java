@@ -59,7 +59,12 @@ public final class AccessFolder {
 
     /** Whether there is all that a server needs. */
     public boolean isComplete() {
-        return Files.exists(folder.resolve(USERS)) && Files.exists(folder.resolve(SERVER));
+        return hasUserFile() && Files.exists(folder.resolve(SERVER));
+    }
+
+    /** Whether users have been created, even if all were removed since. */
+    public boolean hasUserFile() {
+        return Files.exists(folder.resolve(USERS));
     }
 
     /** The certificate of the authority, for clients. */

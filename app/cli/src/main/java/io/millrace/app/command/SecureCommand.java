@@ -92,7 +92,7 @@ final class SecureCommand implements Callable<Integer> {
         }
         Role wanted = Role.of(role == null ? Role.READ.word() : role);
         AccessFolder folder = new AccessFolder(into == null ? AccessFolder.of(project) : into);
-        boolean isNew = !folder.isComplete();
+        boolean isNew = !folder.hasUserFile();
         Set<String> all = MachineNames.all();
         all.addAll(names);
         boolean isOurs = folder.certify(all, Instant.now());
