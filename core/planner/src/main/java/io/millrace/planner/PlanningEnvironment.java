@@ -2,7 +2,6 @@ package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.WorkFolder;
-import io.millrace.data.Secrets;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.changelog.KeyedChangelogs;
@@ -94,6 +93,7 @@ final class PlanningEnvironment {
     /** The jars that statements brought along. */
     private final Set<String> jars = new LinkedHashSet<>();
 
+    private final SecretNames secrets = new SecretNames();
     private final ErrorTranslation errors;
     private final TemporaryFunctions functions;
     private final SourceFunctions sources;
@@ -348,10 +348,7 @@ final class PlanningEnvironment {
         if (statement.kind() == StatementKind.CREATE_VIEW) {
             return StatementText.of(environment, statement);
         }
-        if (statement.kind() == StatementKind.CREATE_CATALOG) {
-            return Secrets.resolve(statement.text(), value -> value.replace("'", "''")); // it is opened at once
-        }
-        StringBuilder text = new StringBuilder(statement.text());
+        StringBuilder text = new StringBuilder(secrets.define(statement));
         boolean inMemory = environment
                 .getCatalog(String.valueOf(environment.getCurrentCatalog()))
                 .filter(GenericInMemoryCatalog.class::isInstance)
@@ -562,9 +559,9 @@ final class PlanningEnvironment {
     }
 
     PlannedScript planned(String compiled, List<PlannedScript.Insert> places, List<SqlFile> files) {
-        String json = SecretNames.inPlan(compiled);
-        List<PlannedTable> tables =
-                new PlannedTables(served, json, ClientTypes.of(settings.effective())).list(declarations.keySet());
+        String json = secrets.inPlan(compiled);
+        List<PlannedTable> tables = new PlannedTables(served, json, ClientTypes.of(settings.effective()), secrets)
+                .list(declarations.keySet());
         Map<String, String> options = new TreeMap<>(settings.effective());
         boolean showsRows = places.isEmpty() || tables.stream().anyMatch(table -> table.isSink() && table.isServed());
         if (!RepeatedEvents.isDecided(options) && RepeatedEvents.matterIn(compiled, showsRows, analysis)) {

@@ -30,13 +30,15 @@ public final class PlannedTables {
 
     private final ServedCatalog catalog;
     private final ClientTypes clients;
+    private final SecretNames secrets;
     /** The position of the event time among the written columns, by table; -1 unless all inserts agree on one. */
     private final Map<String, Integer> eventTimes = new HashMap<>();
 
     private final Set<String> sources = new LinkedHashSet<>();
     private final Set<String> sinks = new LinkedHashSet<>();
 
-    public PlannedTables(ServedCatalog catalog, String planJson, ClientTypes clients) {
+    public PlannedTables(ServedCatalog catalog, String planJson, ClientTypes clients, SecretNames secrets) {
+        this.secrets = secrets;
         this.clients = clients;
         this.catalog = catalog;
         readUses(planJson);
@@ -117,7 +119,7 @@ public final class PlannedTables {
                 schema.getPrimaryKey().map(key -> key.getColumns()).orElse(List.of()),
                 isView
                         ? Map.of()
-                        : SecretNames.in(clients.addTo(
+                        : secrets.in(clients.addTo(
                                 table.getOptions(), schema.toSourceRowDataType().getLogicalType())),
                 sources.contains(identifier),
                 sinks.contains(identifier),

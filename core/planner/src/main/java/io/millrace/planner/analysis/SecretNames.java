@@ -1,32 +1,123 @@
 package io.millrace.planner.analysis;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.data.Secrets;
+import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Tables of a catalog have the password by which it was opened among their options. In what is planned they get back the reference
- * that the catalog was given.
+ * Keeps the secrets of catalogs out of the plans of one script. A catalog is opened with the values of its secrets, and passes them on in the
+ * options of its tables. There they are replaced by their references again. No other statement is planned with such values.
  */
 public final class SecretNames {
-    private SecretNames() {}
+    /** Those of {@code CREATE CATALOG} that contain a reference. */
+    private final List<CatalogOption> secrets = new ArrayList<>();
 
-    public static String inPlan(String json) {
-        String named = json;
-        for (Map.Entry<String, String> secret : Secrets.known().entrySet()) {
-            named = named.replace(quoted(secret.getKey()), quoted(secret.getValue()));
+    /** The options that the script has in clear text. */
+    private final Set<Map.Entry<String, String>> literals = new HashSet<>();
+
+    private record CatalogOption(String key, String written, String value) {
+        /** A catalog may build an option from this one, as JDBC's builds {@code url} from {@code base-url}. */
+        String nameWithin(String text) {
+            Pattern occurrence = Pattern.compile(Secrets.REFERENCE.pattern() + "|" + boundary(0) + Pattern.quote(value)
+                    + boundary(value.length() - 1));
+            return occurrence
+                    .matcher(text)
+                    .replaceAll(
+                            found -> Matcher.quoteReplacement(found.group().equals(value) ? written : found.group()));
+        }
+
+        private String boundary(int index) {
+            return value.substring(index, index + 1).matches("\\w") ? "\\b" : "";
+        }
+    }
+
+    /** Records the options of a definition. Returns its text, which has the values of the secrets if it creates a catalog. */
+    public String define(SqlStatement statement) {
+        boolean isCatalog = statement.kind() == StatementKind.CREATE_CATALOG;
+        Map<String, String> values = new HashMap<>(); // each is read once, since it may be rotated at any time
+        UnaryOperator<String> read = reference -> values.computeIfAbsent(reference, Secrets::resolve);
+        List<SqlToken> tokens = statement.tokens();
+        for (int i = 2; i < tokens.size(); i++) {
+            if (tokens.get(i - 2).kind() == SqlToken.Kind.STRING
+                    && tokens.get(i - 1).isSymbol("=")
+                    && tokens.get(i).kind() == SqlToken.Kind.STRING) {
+                String key = tokens.get(i - 2).value();
+                String written = tokens.get(i).value();
+                String value = isCatalog ? resolve(written, read) : written;
+                if (value.equals(written)) {
+                    literals.add(Map.entry(key, value));
+                } else if (!value.isEmpty()) {
+                    secrets.add(new CatalogOption(key, written, value));
+                }
+            }
+        }
+        return isCatalog
+                ? resolve(statement.text(), reference -> read.apply(reference).replace("'", "''"))
+                : statement.text();
+    }
+
+    private static String resolve(String text, UnaryOperator<String> read) {
+        return Secrets.REFERENCE.matcher(text).replaceAll(found -> Matcher.quoteReplacement(read.apply(found.group())));
+    }
+
+    public String inPlan(String json) {
+        if (secrets.isEmpty()) {
+            return json;
+        }
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(json);
+        boolean isChanged = false;
+        for (ObjectNode node : plan.options()) {
+            Map<String, String> options = new HashMap<>();
+            node.propertyStream()
+                    .filter(option -> option.getValue().isTextual())
+                    .forEach(option ->
+                            options.put(option.getKey(), option.getValue().asText()));
+            Map<String, String> named = in(options);
+            named.forEach(node::put);
+            isChanged |= !named.equals(options);
+        }
+        return isChanged ? plan.toPrettyJson() : json;
+    }
+
+    /** The options of one table, with references in place of the secrets that a catalog has given it. */
+    Map<String, String> in(Map<String, String> options) {
+        Map<String, String> named = new TreeMap<>(options);
+        if (!literals.containsAll(options.entrySet())) {
+            named.replaceAll((key, value) -> name(key, value, options));
         }
         return named;
     }
 
-    private static String quoted(String text) {
-        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
-    }
-
-    static Map<String, String> in(Map<String, String> options) {
-        Map<String, String> named = new TreeMap<>();
-        options.forEach((key, value) -> named.put(key, Secrets.known().getOrDefault(value, value)));
+    private String name(String key, String value, Map<String, String> options) {
+        for (CatalogOption secret : secrets) {
+            if (secret.key().equals(key) && secret.value().equals(value)) {
+                return secret.written();
+            }
+        }
+        if (literals.contains(Map.entry(key, value))) {
+            return value;
+        }
+        String named = value;
+        for (CatalogOption secret : secrets) {
+            if (!secret.value().equals(options.get(secret.key()))) {
+                named = secret.nameWithin(named);
+            } else if (secret.value().equals(value)) {
+                return secret.written();
+            }
+        }
         return named;
     }
 }
