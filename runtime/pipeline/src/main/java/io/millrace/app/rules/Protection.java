@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Protection(int format, Set<String> known, Map<String, Table> tables) {
     /** Beside the folder with the state of the pipelines. */
-    public static final String FILE = "policies.json";
+    private static final String FILE = "policies.json";
 
     private static final int FORMAT = 1;
 
@@ -251,5 +251,10 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
                         ? ", so only operators can read the table. Restore it, or write ALTER TABLE " + table
                                 + " DISABLE ROW LEVEL SECURITY"
                         : ", and stays in force. Restore it, or write DROP POLICY " + policy.name() + " ON " + table);
+    }
+
+    /** @param states the folder with the states of the project's pipelines */
+    public static Path fileBeside(Path states) {
+        return states.resolveSibling(FILE);
     }
 }

@@ -24,7 +24,7 @@ class ProtectionTest {
     @Test
     void readsAndWritesTheFirstFormat() throws IOException {
         Path copy = folder.resolve("copy");
-        Protection.read(Files.writeString(folder.resolve(Protection.FILE), FORMAT_1))
+        Protection.read(Files.writeString(folder.resolve("policies.json"), FORMAT_1))
                 .orElseThrow()
                 .write(copy);
 
@@ -34,7 +34,7 @@ class ProtectionTest {
 
     @Test
     void aDamagedFileIsNotTakenForAMissingOne() throws IOException {
-        Path file = Files.writeString(folder.resolve(Protection.FILE), FORMAT_1.substring(0, 50));
+        Path file = Files.writeString(folder.resolve("policies.json"), FORMAT_1.substring(0, 50));
 
         assertThatThrownBy(() -> Protection.read(file)).hasMessageContaining("cannot be read");
     }

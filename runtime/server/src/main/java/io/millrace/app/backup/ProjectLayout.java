@@ -37,7 +37,7 @@ public record ProjectLayout(Path folder, @Nullable Path data, Path secure) {
     }
 
     public Path protection() {
-        return home().resolve(Protection.FILE);
+        return Protection.fileBeside(states());
     }
 
     Path states() {

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.math.MathContext;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -35,8 +36,42 @@ final class ComparableRows {
 
     private final TableDescriptor table;
 
+    private final List<Form> forms;
+
+    /**
+     * What a column's type means for its values.
+     *
+     * @param digits null unless they are numbers
+     * @param time null unless they are times
+     * @param element null unless they are arrays
+     */
+    private record Form(
+            String name,
+            @Nullable TextType text,
+            @Nullable MathContext digits,
+            @Nullable ValueType time,
+            boolean isBinary,
+            @Nullable Form element) {
+        static Form of(TableColumn column, boolean hasTolerance) {
+            String type = column.type();
+            MathContext digits = hasTolerance || !INEXACT.matcher(type).matches()
+                    ? MathContext.UNLIMITED
+                    : type.startsWith("FLOAT") ? FLOAT_DIGITS : DOUBLE_DIGITS;
+            return new Form(
+                    column.name(),
+                    column.textType().orElse(null),
+                    column.kind() == TableColumn.Kind.NUMBER ? digits : null,
+                    column.kind() == TableColumn.Kind.TIME ? ValueType.of(type) : null,
+                    type.startsWith("BYTES") || type.startsWith("VARBINARY"),
+                    ARRAY.matcher(type).matches() ? of(elementOf(column), false) : null);
+        }
+    }
+
     ComparableRows(TableDescriptor table) {
         this.table = table;
+        this.forms = table.columns().stream()
+                .map(column -> Form.of(column, hasTolerance(column)))
+                .toList();
     }
 
     boolean knowsAllTypes() {
@@ -78,9 +113,8 @@ final class ComparableRows {
         try {
             JsonNode row = ExactJson.MAPPER.readTree(json);
             ObjectNode comparable = ExactJson.MAPPER.createObjectNode();
-            for (TableColumn column : table.columns()) {
-                comparable.set(
-                        column.name(), value(row.path(column.name()), column, hasTolerance(column), isOfPostgres));
+            for (Form form : forms) {
+                comparable.set(form.name(), value(row.path(form.name()), form, isOfPostgres));
             }
             return ExactJson.bytes(comparable);
         } catch (IOException e) {
@@ -93,8 +127,8 @@ final class ComparableRows {
         return array.matches() ? new TableColumn(column.name(), array.group(1)) : column;
     }
 
-    private static JsonNode value(JsonNode value, TableColumn column, boolean hasTolerance, boolean isOfPostgres) {
-        TextType own = column.textType().orElse(null);
+    private static JsonNode value(JsonNode value, Form form, boolean isOfPostgres) {
+        TextType own = form.text();
         if (value.isNull() || value.isMissingNode()) {
             return ExactJson.MAPPER.nullNode();
         } else if (own != null && own.isJson()) {
@@ -105,17 +139,13 @@ final class ComparableRows {
             return ExactJson.MAPPER
                     .createArrayNode()
                     .addAll(value.valueStream()
-                            .map(each -> value(each, elementOf(column), false, isOfPostgres))
+                            .map(each -> value(each, Objects.requireNonNullElse(form.element(), form), isOfPostgres))
                             .toList());
-        } else if (value.isNumber() && column.kind() == TableColumn.Kind.NUMBER) {
-            MathContext digits = column.type().startsWith("FLOAT") ? FLOAT_DIGITS : DOUBLE_DIGITS;
-            return new DecimalNode(value.decimalValue()
-                    .round(hasTolerance || !INEXACT.matcher(column.type()).matches() ? MathContext.UNLIMITED : digits)
-                    .stripTrailingZeros());
-        } else if (column.kind() == TableColumn.Kind.TIME) {
-            return new TextNode(
-                    Objects.toString(ValueType.of(column.type()).parseTime(value.asText()), value.asText()));
-        } else if (!isOfPostgres && column.type().matches("(BYTES|VARBINARY).*")) {
+        } else if (value.isNumber() && form.digits() != null) {
+            return new DecimalNode(value.decimalValue().round(form.digits()).stripTrailingZeros());
+        } else if (form.time() != null) {
+            return new TextNode(Objects.toString(form.time().parseTime(value.asText()), value.asText()));
+        } else if (!isOfPostgres && form.isBinary()) {
             return new TextNode(
                     "\\x" + HexFormat.of().formatHex(Base64.getDecoder().decode(value.asText())));
         }

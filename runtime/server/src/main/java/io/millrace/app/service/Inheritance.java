@@ -45,9 +45,7 @@ final class Inheritance {
                         .toList();
                 // Only the old sources can check positions in the topics of renamed tables.
                 PlannedScript checker = !continued.isEmpty()
-                                && predecessors
-                                        .overRenamedSources(predecessor.version(), pipeline, script)
-                                        .isPresent()
+                                && predecessor.overRenamedSources().get().isPresent()
                         ? predecessor.version().script()
                         : script;
                 transitions.copyDeliveries(predecessor.pipeline(), pipeline, checker, continued, context.runtime());

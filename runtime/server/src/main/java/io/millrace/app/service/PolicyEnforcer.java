@@ -10,7 +10,9 @@ import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTables;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,9 +37,15 @@ final class PolicyEnforcer {
     private volatile @Nullable Protection stored;
     private @Nullable RowPolicies enforced;
 
+    /** Whether each role that the policies name was a user at the last change. */
+    private final Map<String, Boolean> roles = new HashMap<>();
+
+    /** The tables whose new policies wait for their rows. */
+    private List<String> edited = List.of();
+
     PolicyEnforcer(Project project, ServedTables served, Notices notices) {
         this.project = project;
-        this.file = project.states().root().resolveSibling(Protection.FILE);
+        this.file = Protection.fileBeside(project.states().root());
         this.served = served;
         this.notices = notices;
     }
@@ -85,7 +93,10 @@ final class PolicyEnforcer {
     /** Takes effect even if it cannot be stored. The health check reports that, and {@link #confirm} tries again. */
     synchronized void change(UnaryOperator<Protection> change) {
         protection = change.apply(protection);
-        RowPolicies policies = protection.inForce(Objects.requireNonNull(files), access.isUser());
+        ProjectPolicies declared = Objects.requireNonNull(files);
+        edited = List.copyOf(protection.edited(declared));
+        roles.clear();
+        RowPolicies policies = protection.inForce(declared, role -> roles.computeIfAbsent(role, access.isUser()::test));
         try {
             if (running != null && !protection.equals(stored)) {
                 protection.write(file);
@@ -109,14 +120,13 @@ final class PolicyEnforcer {
 
     /** Accepts the policies of edited tables that have their new rows. Called regularly, when all pipelines know the newest files. */
     void confirm() {
-        Protection seen = protection;
-        if (seen.tables().isEmpty() && seen.equals(stored)) {
+        List<String> waiting = refresh();
+        if (waiting.isEmpty()) {
             return;
         }
-        change(same -> same); // users may have been added or removed
         ProjectPolicies declared = Objects.requireNonNull(files);
         RunningSql pipelines = Objects.requireNonNull(running);
-        List<String> ready = seen.edited(declared).stream()
+        List<String> ready = waiting.stream()
                 .filter(table -> declared.errors().isEmpty()
                         && !declared.isUnclear(table)
                         && pipelines.runTheirFiles(declared.pipelinesBehind(table)))
@@ -138,6 +148,15 @@ final class PolicyEnforcer {
                 isConfirming.set(false);
             }
         });
+    }
+
+    /** Follows added and removed users, and retries a failed write. Returns {@link #edited}. */
+    private synchronized List<String> refresh() {
+        if (!protection.equals(stored)
+                || roles.entrySet().stream().anyMatch(role -> access.isUser().test(role.getKey()) != role.getValue())) {
+            change(same -> same);
+        }
+        return edited;
     }
 
     /** Gives a table the policies and rights of the one whose rows it is about to get. */

@@ -27,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +50,14 @@ final class Predecessors {
      * @param folder where its state is
      * @param tables those destinations, as the script declares them; empty if the script computes the version's table under another name
      * @param canFork whether the script can start from that state
+     * @param overRenamedSources see {@link Renames#overRenamedSources}
      */
-    record Predecessor(Version version, Path folder, List<Destination> tables, boolean canFork) {
+    record Predecessor(
+            Version version,
+            Path folder,
+            List<Destination> tables,
+            boolean canFork,
+            Supplier<Optional<Renames.Match>> overRenamedSources) {
         String pipeline() {
             return version.pipeline();
         }
@@ -111,9 +119,9 @@ final class Predecessors {
         versions.removeIf(version -> version.pipeline().equals(pipeline));
         List<Predecessor> found = new ArrayList<>();
         // Its own state comes first for the tables that have not moved, and last for those that have.
-        own.forEach(version -> add(version, script, moved(version), open, found));
-        versions.forEach(version -> add(version, script, null, open, found));
-        own.forEach(version -> add(version, script, Set.of(), open, found));
+        own.forEach(version -> add(version, pipeline, script, moved(version), open, found));
+        versions.forEach(version -> add(version, pipeline, script, null, open, found));
+        own.forEach(version -> add(version, pipeline, script, Set.of(), open, found));
         found.sort(Comparator.comparing((Predecessor each) -> !each.canFork())
                 .thenComparing(each -> -each.tables().size()));
         if (current == null && mayBeRenamed(pipeline, script, found)) {
@@ -164,6 +172,7 @@ final class Predecessors {
      */
     private void add(
             Version version,
+            String pipeline,
             PlannedScript script,
             @Nullable Set<String> ignored,
             List<Destination> open,
@@ -180,7 +189,11 @@ final class Predecessors {
         if (!tables.isEmpty()) {
             open.removeAll(tables);
             found.add(new Predecessor(
-                    version, stored.folder(version), tables, hasState(version) && haveTopics(script, tables)));
+                    version,
+                    stored.folder(version),
+                    tables,
+                    hasState(version) && haveTopics(script, tables),
+                    matchOnce(version, pipeline, script)));
         }
     }
 
@@ -227,7 +240,9 @@ final class Predecessors {
         if (sinks.isEmpty() || isEdit) {
             return List.of();
         }
-        StateMapping mapping = overRenamedSources(predecessor.version(), pipeline, script)
+        StateMapping mapping = predecessor
+                .overRenamedSources()
+                .get()
                 .map(Renames.Match::mapping)
                 .orElseGet(() -> context.runtime().map(predecessor.version().script(), script));
         return sinks.stream()
@@ -390,20 +405,22 @@ final class Predecessors {
     private Optional<Predecessor> underAnotherName(String pipeline, PlannedScript script, List<Version> versions) {
         Map<String, Version> last = new HashMap<>();
         versions.forEach(version -> last.putIfAbsent(version.pipeline(), version));
-        List<Version> same = last.values().stream()
+        List<Predecessor> same = last.values().stream()
                 .filter(version -> isRemoved(version.pipeline()) && !isActive(version))
                 .filter(version -> hasSameShape(version.script(), script) && hasState(version))
-                .filter(version -> computesTheSame(version, pipeline, script) && canResume(version))
+                .map(version -> new Predecessor(
+                        version, stored.folder(version), List.of(), true, matchOnce(version, pipeline, script)))
+                .filter(each ->
+                        computesTheSame(each.version(), script, each.overRenamedSources()) && canResume(each.version()))
                 .toList();
         return same.stream()
-                .max(Comparator.comparing((Version version) ->
-                                same.stream().allMatch(other -> historyOf(other).isIncludedIn(version)))
-                        .thenComparingLong(version -> context.transitions()
-                                .progress(version.pipeline(), stored.folder(version))
+                .max(Comparator.comparing((Predecessor each) -> same.stream()
+                                .allMatch(other -> historyOf(other.version()).isIncludedIn(each.version())))
+                        .thenComparingLong(each -> context.transitions()
+                                .progress(each.pipeline(), each.folder())
                                 .last()
                                 .epoch())
-                        .thenComparing(Version::pipeline))
-                .map(version -> new Predecessor(version, stored.folder(version), List.of(), true));
+                        .thenComparing(Predecessor::pipeline));
     }
 
     /** Much cheaper than {@link #computesTheSame}. */
@@ -429,11 +446,13 @@ final class Predecessors {
 
     /** Whether a script computes one of a version's tables under another name. */
     boolean computesTheSame(Version old, String pipeline, PlannedScript script) {
+        return computesTheSame(old, script, () -> overRenamedSources(old, pipeline, script));
+    }
+
+    private boolean computesTheSame(Version old, PlannedScript script, Supplier<Optional<Renames.Match>> match) {
         StateMapping mapping = servedInputs(old.script()).equals(servedInputs(script))
                 ? context.runtime().map(old.script(), script)
-                : overRenamedSources(old, pipeline, script)
-                        .map(Renames.Match::mapping)
-                        .orElse(null);
+                : match.get().map(Renames.Match::mapping).orElse(null);
         return mapping != null && script.sinks().stream().anyMatch(sink -> mapping.formerName(sink.name()) != null);
     }
 
@@ -446,6 +465,12 @@ final class Predecessors {
         return servedInputs(old.script()).containsAll(servedInputs(script)) || !hasState(old)
                 ? Optional.empty()
                 : Optional.ofNullable(renames.overRenamedSources(pipeline, script, contextOf(old), old));
+    }
+
+    /** Keeps a match for the later steps of one decision. Its absence is not kept, since a source may be in the middle of its rename. */
+    private Supplier<Optional<Renames.Match>> matchOnce(Version old, String pipeline, PlannedScript script) {
+        AtomicReference<Optional<Renames.Match>> found = new AtomicReference<>(Optional.empty());
+        return () -> found.updateAndGet(known -> known.or(() -> overRenamedSources(old, pipeline, script)));
     }
 
     /** The stored version that was the last to write a served table; null if none has. */

@@ -172,22 +172,19 @@ final class VersionChanges {
 
     /** Null unless tables that it reads and tables that it writes have been renamed together, without harm. */
     private @Nullable Verdict decideForRenamedLayers(String pipeline, VersionChange change) {
-        VersionChange renamed = withRenamedSources(
-                pipeline, change, predecessors.current(pipeline).orElse(null));
+        VersionChange renamed = predecessors
+                .current(pipeline)
+                .flatMap(old -> predecessors.overRenamedSources(old, pipeline, change.wanted()))
+                .map(change::with)
+                .orElse(change);
         return renamed.hasRenamedSources()
                         && context.rule().ofEdit(renamed, predecessors).harms().isEmpty()
                 ? new Rebuild(renamed)
                 : null;
     }
 
-    /** @param old the stored version that the change starts from */
-    private VersionChange withRenamedSources(String pipeline, VersionChange change, @Nullable Version old) {
-        return old == null
-                ? change
-                : predecessors
-                        .overRenamedSources(old, pipeline, change.wanted())
-                        .map(change::with)
-                        .orElse(change);
+    private static VersionChange withRenamedSources(VersionChange change, Predecessor from) {
+        return from.overRenamedSources().get().map(change::with).orElse(change);
     }
 
     private Verdict decideByState(String pipeline, VersionChange change) {
@@ -369,7 +366,6 @@ final class VersionChanges {
         VersionChange change = first == null
                 ? null
                 : withRenamedSources(
-                        pipeline,
                         new VersionChange(
                                 predecessors.contextOf(first),
                                 first.pipeline(),
@@ -377,7 +373,7 @@ final class VersionChanges {
                                 script,
                                 maintained,
                                 () -> context.runtime().map(first.script(), script)),
-                        first);
+                        found.get(0));
         List<Predecessor> others = found.subList(first == null ? 0 : 1, found.size());
         OnChange choice = choiceFor(pipeline, script);
         Harms harms = choice == OnChange.REBUILD
