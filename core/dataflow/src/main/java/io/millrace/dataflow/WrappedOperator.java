@@ -47,6 +47,11 @@ public abstract class WrappedOperator implements Operator {
     }
 
     @Override
+    public Idleness idleness() {
+        return operator.idleness();
+    }
+
+    @Override
     public long nextTimerMillis() {
         return operator.nextTimerMillis();
     }

@@ -236,6 +236,11 @@ public final class NativePipeline implements AutoCloseable {
         return loop.backlogs();
     }
 
+    /** Changes when an epoch has left the {@link #backlogs}, before a read that waits for that epoch continues. */
+    public long backlogVersion() {
+        return loop.backlogVersion();
+    }
+
     public PipelineCounters counters() {
         return loop.counters();
     }

@@ -117,6 +117,18 @@ public final class Timeline {
         });
     }
 
+    /** The pipelines whose tables a pipeline reads, except those that depend on it in turn. */
+    public synchronized List<String> writersReadBy(String pipeline) {
+        List<String> found = new ArrayList<>();
+        for (String topic : reads.getOrDefault(pipeline, Set.of())) {
+            String writer = writers.get(topic);
+            if (writer != null && !pipelinesBehind(topic).contains(pipeline)) {
+                found.add(writer);
+            }
+        }
+        return found;
+    }
+
     /** Whether one of the pipelines that a table depends on reads another table. */
     public synchronized boolean isReadBehind(String other, String topic) {
         return pipelinesBehind(topic).stream()

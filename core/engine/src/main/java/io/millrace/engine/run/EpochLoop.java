@@ -597,6 +597,10 @@ public final class EpochLoop implements AutoCloseable {
         return counters.backlogs();
     }
 
+    public long backlogVersion() {
+        return counters.backlogVersion();
+    }
+
     private boolean isCatchingUp() {
         Switchover steps = switchover;
         return steps == null

@@ -38,6 +38,7 @@ final class Instances {
     private final BatchStore store;
     private int shards;
     private long changes;
+    private boolean hasIdleTimeout;
 
     /** Creates an instance that is neither connected nor open. */
     @FunctionalInterface
@@ -174,6 +175,7 @@ final class Instances {
             }
         }
         instance.open();
+        hasIdleTimeout |= instance.operator().idleness() != Idleness.NEVER;
         for (GraphEdge edge : graph.outputs(node)) {
             if (edge.isForward()) {
                 add(edge.to(), id);
@@ -267,12 +269,13 @@ final class Instances {
 
     /** Whether some of these rows are from a source all of whose splits are idle. */
     boolean endsIdleness(List<SourceFeeds.TakenBatch> batches) {
-        return batches.stream()
-                .filter(each -> each.batch().rows() != null)
-                .mapToInt(SourceFeeds.TakenBatch::source)
-                .distinct()
-                .anyMatch(source -> !byNode.get(source).isEmpty()
-                        && byNode.get(source).keySet().stream().allMatch(this::isIdle));
+        return hasIdleTimeout
+                && batches.stream()
+                        .filter(each -> each.batch().rows() != null)
+                        .mapToInt(SourceFeeds.TakenBatch::source)
+                        .distinct()
+                        .anyMatch(source -> !byNode.get(source).isEmpty()
+                                && byNode.get(source).keySet().stream().allMatch(this::isIdle));
     }
 
     private boolean isIdle(InstanceId split) {

@@ -106,4 +106,8 @@ final class LoopCounters {
         }
         return backlogs;
     }
+
+    long backlogVersion() {
+        return undelivered.arrivals();
+    }
 }

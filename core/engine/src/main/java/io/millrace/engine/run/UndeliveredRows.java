@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts the source rows of epochs that run or wait for their sinks. They are part of the lag. Thread-safe. */
 final class UndeliveredRows {
     private final Queue<List<Taken>> epochs = new ConcurrentLinkedQueue<>();
+    private final AtomicLong arrivals = new AtomicLong();
 
     private record Taken(int source, String split, int rows, long from) {}
 
@@ -25,7 +27,14 @@ final class UndeliveredRows {
                     each.batch().from()));
         }
         epochs.add(taken);
-        return epochs::remove;
+        return () -> {
+            epochs.remove();
+            arrivals.incrementAndGet();
+        };
+    }
+
+    long arrivals() {
+        return arrivals.get();
     }
 
     long of(SplitName split) {

@@ -39,12 +39,12 @@ final class NativeRun implements RunningPipeline {
     private final InputAge inputAge = new InputAge();
     private final long toleranceMillis;
 
-    /** Long.MAX_VALUE if its results lacked no input when it was last observed. */
-    private volatile long oldestInputMillis = Long.MAX_VALUE;
-
-    private volatile long observedMillis;
+    private volatile Observation observed = new Observation(0, 0, Long.MAX_VALUE, Long.MAX_VALUE);
     private volatile long endedMillis;
     private volatile long endedCpuMillis;
+
+    /** Since when input has waited in the splits, and in the systems that the sources copy; Long.MAX_VALUE if none does. */
+    private record Observation(long atMillis, long backlogVersion, long inSplitsMillis, long outsideMillis) {}
 
     /** @param alertTables names of the tables whose rows are alerts */
     NativeRun(String name, Graph graph, GraphView view, Set<String> alertTables, PipelineSettings settings) {
@@ -142,20 +142,29 @@ final class NativeRun implements RunningPipeline {
         return keeper == null ? status : status.lasting(pipeline.lastEpochCommitted(), snapshot(keeper.last()));
     }
 
-    /** Every read asks, so a recent observation serves unless it says that the results are stale. */
+    /** Every read asks, so a recent observation serves unless the input that it found missing may have been committed since. */
     @Override
     public Freshness freshness() {
         if (state() != PipelineStatus.State.RUNNING) {
             return Freshness.CURRENT;
         }
         long now = System.currentTimeMillis();
-        if (Math.abs(now - observedMillis) >= OBSERVATION_MILLIS || now - oldestInputMillis >= toleranceMillis) {
-            oldestInputMillis = graph.sources().stream()
-                    .mapToLong(node -> node.source().behindSinceMillis())
-                    .reduce(inputAge.observe(pipeline.backlogs(), now), Math::min);
-            observedMillis = now;
+        long version = pipeline.backlogVersion();
+        Observation last = observed;
+        if (Math.abs(now - last.atMillis()) >= OBSERVATION_MILLIS
+                || (last.inSplitsMillis() != Long.MAX_VALUE && last.backlogVersion() != version)) {
+            last = new Observation(
+                    now, version, inputAge.observe(pipeline.backlogs(), now), sourcesBehindSinceMillis());
+            observed = last;
         }
-        return Freshness.of(oldestInputMillis, stalledSinceMillis(), toleranceMillis, now);
+        long outsideMillis = last.outsideMillis() == Long.MAX_VALUE ? Long.MAX_VALUE : sourcesBehindSinceMillis();
+        return Freshness.of(Math.min(last.inSplitsMillis(), outsideMillis), stalledSinceMillis(), toleranceMillis, now);
+    }
+
+    private long sourcesBehindSinceMillis() {
+        return graph.sources().stream()
+                .mapToLong(node -> node.source().behindSinceMillis())
+                .reduce(Long.MAX_VALUE, Math::min);
     }
 
     private @Nullable Long stalledSinceMillis() {

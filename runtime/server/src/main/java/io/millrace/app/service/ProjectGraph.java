@@ -1,5 +1,6 @@
 package io.millrace.app.service;
 
+import io.millrace.app.pipeline.LayeredFreshness;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.data.ErrorCode;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Which pipeline writes and reads which served table, and the timeline on which they agree. Thread-safe. */
 final class ProjectGraph {
     private final Timeline timeline = new Timeline(InstantSource.system());
+    private final LayeredFreshness freshness = new LayeredFreshness(timeline::writersReadBy);
     private final TableTraits traits;
     private final Supplier<Map<String, PlannedScript>> stored;
 
@@ -49,6 +51,10 @@ final class ProjectGraph {
 
     Timeline timeline() {
         return timeline;
+    }
+
+    LayeredFreshness freshness() {
+        return freshness;
     }
 
     static String topic(PlannedTable table) {

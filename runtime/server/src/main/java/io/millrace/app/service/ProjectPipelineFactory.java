@@ -193,7 +193,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     /** Has reads of served tables agree on points (see {@link ProjectReads}), and pipelines wait for their tables. */
     void alignReads(Function<String, @Nullable Supervisor> supervisors, RemotePipelines elsewhere) {
-        served.setReadPoints(new ProjectReads(graph.timeline(), served, supervisors, elsewhere));
+        served.setReadPoints(
+                new ProjectReads(graph.timeline(), served, new TableWarnings(graph, supervisors, elsewhere)));
         graph.timeline().holdWritersWhile(served::isBehind);
     }
 

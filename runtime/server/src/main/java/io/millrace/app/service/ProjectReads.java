@@ -5,8 +5,6 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.engine.align.Read;
 import io.millrace.engine.align.Timeline;
-import io.millrace.planner.result.PlannedScript;
-import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ReadPoints;
@@ -15,8 +13,6 @@ import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,12 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,17 +44,10 @@ final class ProjectReads implements ReadPoints {
 
     private final Timeline timeline;
     private final ServedTables served;
-    private final RemotePipelines elsewhere;
-    private final Function<String, @Nullable Supervisor> supervisors;
+    private final TableWarnings tableWarnings;
 
-    /** @param supervisors by pipeline */
-    ProjectReads(
-            Timeline timeline,
-            ServedTables served,
-            Function<String, @Nullable Supervisor> supervisors,
-            RemotePipelines elsewhere) {
-        this.elsewhere = elsewhere;
-        this.supervisors = supervisors;
+    ProjectReads(Timeline timeline, ServedTables served, TableWarnings tableWarnings) {
+        this.tableWarnings = tableWarnings;
         this.timeline = timeline;
         this.served = served;
     }
@@ -214,62 +201,12 @@ final class ProjectReads implements ReadPoints {
 
     @Override
     public List<String> staleness(TableDescriptor table) {
-        List<String> warnings = new ArrayList<>();
-        Map<String, Long> stopped = timeline.stoppedBehind(table.topic());
-        stopped.forEach((pipeline, since) -> warnings.add(stale(table, pipeline + whyStopped(pipeline), since)));
-        Map<String, Freshness> pipelines = new TreeMap<>();
-        timeline.pipelinesBehind(table.topic()).forEach(pipeline -> pipelines.put(pipeline, freshnessOf(pipeline)));
-        // The readers of a stalled pipeline fall behind too. Only the cause is named.
-        boolean hasStall = pipelines.values().stream().anyMatch(Freshness::isStalled);
-        for (String pipeline : pipelines.keySet()) {
-            Supervisor supervisor = supervisors.apply(pipeline);
-            Freshness freshness = pipelines.get(pipeline);
-            if ((hasStall ? freshness.isStalled() : freshness.isStale()) && !stopped.containsKey(pipeline)) {
-                String state =
-                        freshness.isStalled() ? " has been stalled" : " is behind, and lacks input that has arrived";
-                warnings.add(stale(table, pipeline + state, freshness.sinceMillis()));
-            }
-            PlannedScript script = supervisor != null
-                    ? supervisor.runningScript()
-                    : Optional.ofNullable(elsewhere.hosted().get(pipeline))
-                            .map(RemotePipelines.Hosted::script)
-                            .orElse(null);
-            if (script != null) {
-                ResultWarnings results = new ResultWarnings(table, script, timeline);
-                warnings.addAll(results.leftOut(
-                        pipeline, supervisor == null ? elsewhere.leftOutRows(pipeline) : supervisor.leftOutRows()));
-                warnings.addAll(results.differences(
-                        supervisor == null ? elsewhere.caveats(pipeline) : timeline.caveatsOf(pipeline)));
-                warnings.addAll(results.frozenClocks());
-            }
-            if (supervisor != null && supervisor.hasFaultyPlan()) {
-                warnings.add("Table " + table.name() + " may have wrong rows: pipeline " + pipeline
-                        + " runs a faulty plan of an earlier release. See 'millrace status'.");
-            }
-        }
-        return warnings;
-    }
-
-    private Freshness freshnessOf(String pipeline) {
-        Supervisor supervisor = supervisors.apply(pipeline);
-        return supervisor == null ? elsewhere.freshness(pipeline) : supervisor.freshness();
+        return tableWarnings.of(table);
     }
 
     @Override
     public Optional<String> pendingWriter(TableDescriptor table) {
         return Optional.ofNullable(timeline.writerWithoutPoint(table.topic()));
-    }
-
-    private String whyStopped(String pipeline) {
-        Supervisor supervisor = supervisors.apply(pipeline);
-        return supervisor != null && supervisor.isActive()
-                ? " is starting or being rebuilt, and has delivered no result"
-                : " has not run";
-    }
-
-    private static String stale(TableDescriptor table, String reason, long sinceMillis) {
-        return "Table " + table.name() + " is stale: pipeline " + reason + " since "
-                + Instant.ofEpochMilli(sinceMillis).truncatedTo(ChronoUnit.SECONDS) + ".";
     }
 
     private List<String> warnings(List<ServedTable> tables) {

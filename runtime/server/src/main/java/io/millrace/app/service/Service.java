@@ -512,9 +512,11 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     /** Every pipeline, by name. Never waits for one. */
     public List<PipelineStatus> statuses() {
-        return unsortedStatuses()
+        List<PipelineStatus> all = unsortedStatuses()
                 .sorted(Comparator.comparing(PipelineStatus::name))
                 .toList();
+        Started now = started;
+        return now == null ? all : now.factory().graph().freshness().addTo(all, System.currentTimeMillis());
     }
 
     /** Lazy, since a status takes the counters of all nodes. */

@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
  * @param sinceMillis when the oldest input arrived that its results lack, whatever the reason. While a source is unavailable, any input may be
  * @param ageMillis how long ago that was; 0 if they lack none
  * @param isStalled whether it waits for something, as opposed to working through that input
+ * @param toleranceMillis the age at which its results are stale
  */
-public record Freshness(long sinceMillis, long ageMillis, boolean isStale, boolean isStalled) {
+public record Freshness(long sinceMillis, long ageMillis, boolean isStale, boolean isStalled, long toleranceMillis) {
     /** Results are stale when they lack input for this long, besides any delay that their SQL asks for. */
     public static final long TOLERANCE_MILLIS = 10_000;
 
-    public static final Freshness CURRENT = new Freshness(0, 0, false, false);
+    public static final Freshness CURRENT = new Freshness(0, 0, false, false, TOLERANCE_MILLIS);
 
     /**
      * @param oldestInputMillis Long.MAX_VALUE if no input is known to be lacking
@@ -26,7 +27,12 @@ public record Freshness(long sinceMillis, long ageMillis, boolean isStale, boole
         boolean isStalled = stalledSinceMillis != null;
         long ageMillis = Math.max(0, nowMillis - since);
         return since == Long.MAX_VALUE
-                ? CURRENT
-                : new Freshness(since, ageMillis, isStalled || ageMillis >= toleranceMillis, isStalled);
+                ? new Freshness(0, 0, false, false, toleranceMillis)
+                : new Freshness(
+                        since, ageMillis, isStalled || ageMillis >= toleranceMillis, isStalled, toleranceMillis);
+    }
+
+    public boolean lacksInput() {
+        return sinceMillis != 0;
     }
 }
