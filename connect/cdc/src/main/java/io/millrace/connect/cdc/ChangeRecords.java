@@ -116,7 +116,8 @@ final class ChangeRecords {
             table.countPlaces(row);
             boolean isOfLog = !change.getString("op").equals("r");
             if (!isOfLog || !catalog.omitsValues() || complete(table, change, key, keyBytes, row)) {
-                events.add(event(table, change, keyBytes, bytes(table, row)));
+                FeedEvent event = event(table, change, keyBytes, bytes(table, row));
+                events.add(table.withColumnsOf(row, event));
             }
         }
         return events;
@@ -272,7 +273,7 @@ final class ChangeRecords {
             return true;
         }
         Set<String> declared =
-                table.selection.columns().stream().filter(table::hasColumn).collect(Collectors.toSet());
+                missing.stream().filter(table::needs).filter(table::hasColumn).collect(Collectors.toSet());
         omit(table, row, column -> missing.contains(column) && !declared.contains(column));
         missing.retainAll(declared);
         byte[] previous = recent == null || missing.isEmpty() ? null : recent.get(table.topic, keyBytes);

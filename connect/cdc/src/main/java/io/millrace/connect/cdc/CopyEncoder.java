@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.millrace.base.Json;
 import io.millrace.connect.feed.FeedEvent;
+import io.millrace.connect.feed.FeedStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -26,7 +27,6 @@ final class CopyEncoder {
     private final PostgresCopy.Request request;
     private final List<Column> columns;
     private final String source;
-    private final Map<String, String> headers;
     private final long timeMillis;
     private final JsonNode[] values;
     private final int[] key;
@@ -35,7 +35,8 @@ final class CopyEncoder {
     private final JsonGenerator json;
     private final SerializerProvider serializers = Json.mapper().getSerializerProviderInstance();
     private final Map<String, Integer> places = new HashMap<>();
-    private int[] written;
+    private Map<String, String> headers;
+    private int[] written = {};
     private List<FeedEvent> events = new ArrayList<>();
     private long bytes;
 
@@ -58,8 +59,19 @@ final class CopyEncoder {
         this.values = new JsonNode[all.size()];
         this.key = request.key().stream().mapToInt(all::indexOf).toArray();
         this.freeScales = indexes(Conversions.withFreeScale(request.inspection().tables()));
-        this.written = indexes(all);
         this.json = Json.mapper().createGenerator(buffer).setRootValueSeparator(null);
+        writeOnly(all);
+    }
+
+    private void writeOnly(Collection<String> wanted) {
+        written = indexes(wanted);
+        Map<String, String> changed = new HashMap<>(headers);
+        changed.replace(
+                FeedStream.COLUMNS,
+                StreamTable.columnsHeader(IntStream.of(written)
+                        .mapToObj(i -> columns.get(i).name())
+                        .toList()));
+        headers = Map.copyOf(changed);
     }
 
     private int[] indexes(Collection<String> wanted) {
@@ -83,7 +95,7 @@ final class CopyEncoder {
         }
         byte[] row = object(written);
         if (row.length > ChangeRecords.MAX_ROW_BYTES && key.length > 0) {
-            written = indexes(request.selection().columns());
+            writeOnly(request.selection().columns());
             row = object(written);
         }
         byte[] keyBytes = key.length > 0 ? object(key) : ChangeRecords.digest(source, row);

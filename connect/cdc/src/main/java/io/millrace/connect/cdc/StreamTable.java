@@ -314,12 +314,29 @@ final class StreamTable {
         return kept == null || kept.contains(column);
     }
 
+    /** Whether a column may have a reader. A query of another process can read a kept column that no table here declares. */
+    boolean needs(String column) {
+        return (kept == null ? selection.columns() : kept).contains(column);
+    }
+
     /** @param columns null for all */
     void keep(@Nullable Set<String> columns) {
         kept = columns == null ? null : new TreeSet<>(columns);
-        keptHeader = kept == null
-                ? Map.of()
-                : Map.of(FeedStream.COLUMNS, Json.mapper().valueToTree(kept).toString());
+        keptHeader = kept == null ? Map.of() : Map.of(FeedStream.COLUMNS, columnsHeader(kept));
+    }
+
+    static String columnsHeader(Collection<String> columns) {
+        return Json.mapper().valueToTree(new TreeSet<>(columns)).toString();
+    }
+
+    /** Corrects the header of a row that lacks some kept columns, because they were dropped or are too large. */
+    FeedEvent withColumnsOf(ObjectNode row, FeedEvent event) {
+        return kept == null || kept.size() == row.size()
+                ? event
+                : event.withHeader(
+                        FeedStream.COLUMNS,
+                        columnsHeader(
+                                row.propertyStream().map(Map.Entry::getKey).toList()));
     }
 
     void keepAlso(Collection<String> columns) {

@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
+import io.millrace.connect.TableOptions;
+import io.millrace.dataflow.TableDefinition;
+import io.millrace.testkit.Await;
 import io.millrace.testkit.MariaDbServer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
+import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -129,6 +134,36 @@ abstract class BinaryLogCases {
                 assertThat(titles.history()).doesNotContain("1, null");
             }
         }
+    }
+
+    /** Debezium's own limit is 2,048 rows, which would be one batch. */
+    @Test
+    void aSnapshotOfLargeRowsComesInSmallBatches() throws Exception {
+        database.execute(
+                "CREATE TABLE large (id INT PRIMARY KEY, body MEDIUMBLOB); INSERT INTO large"
+                        + " WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 120) SELECT i, REPEAT('x', 500000) FROM n");
+        Map<String, String> config = new MysqlConnector()
+                .config(new TableOptions(new TableDefinition(
+                        "large",
+                        "large",
+                        new RowType(List.of()),
+                        List.of("id"),
+                        List.of(),
+                        options("large", Map.of("server-id", "77")))));
+        CopyByKey.configure(config, Map.of());
+        List<Long> batches = new ArrayList<>();
+        try (DebeziumReader reader = new DebeziumReader(new MysqlFamily().find(config), config, null, () -> {})) {
+            Await.until("all rows are read", () -> {
+                long rows = reader.take().stream()
+                        .filter(record -> RecordKind.of(record) == RecordKind.ROW)
+                        .count();
+                if (rows > 0 && batches.add(rows) && batches.size() == 1) {
+                    Thread.sleep(3_000); // a slow broker, so that the queue fills
+                }
+                return batches.stream().mapToLong(Long::longValue).sum() == 120;
+            });
+        }
+        assertThat(batches).allMatch(rows -> rows <= 40);
     }
 
     @Test

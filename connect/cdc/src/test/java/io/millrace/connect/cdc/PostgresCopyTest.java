@@ -1,10 +1,12 @@
 package io.millrace.connect.cdc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.connect.TableOptions;
+import io.millrace.connect.kafka.FeedPresence;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.PostgresServer;
@@ -286,6 +288,42 @@ class PostgresCopyTest {
                     "UPDATE letters SET body = repeat('a', 9000) WHERE id = 1; UPDATE letters SET n = 1;"
                             + " UPDATE letters SET body = repeat('b', 9000) WHERE id = 2; ALTER TABLE letters ADD more int; UPDATE letters SET n = 2");
             letters.await("1, 2, " + "a".repeat(9000), "2, 2, " + "b".repeat(9000), "3, 2, " + "3".repeat(9000));
+        }
+    }
+
+    @Test
+    void aQueryOfAnotherProcessAsksForItsColumns() throws Exception {
+        execute(
+                "CREATE TABLE asked (id int PRIMARY KEY, n int, body text); ALTER TABLE asked ALTER body SET STORAGE EXTERNAL; INSERT INTO asked VALUES (1, 0, repeat('a', 9000))");
+        Map<String, String> options = options("asked");
+        options.putAll(Map.of("scan.columns", "read", "slot.name", "asked"));
+        String body = ", " + "a".repeat(9000);
+        try (DeclaredTable server = declare("asked", "id INT, n INT", options)) {
+            server.await("1, 0");
+            server.awaitProblem(problem -> problem == null);
+            Runnable endOfVisit = FeedPresence.beGuest();
+            try (DeclaredTable query = declare("asked", "id INT, n INT, body STRING", options)) {
+                query.await("1, 0" + body);
+                execute("UPDATE asked SET n = 1");
+                query.await("1, 1" + body);
+                assertThat(query.history()).hasSize(2);
+                assertThatThrownBy(() ->
+                                declare("asked", "id INT, absent INT", options).close())
+                        .hasMessage("table asked has no copy of absent");
+            } finally {
+                endOfVisit.run();
+            }
+        }
+    }
+
+    @Test
+    void debeziumCopiesATableWhoseColumnsItMasks() throws Exception {
+        execute(
+                "CREATE TABLE masked (id int PRIMARY KEY, secret text, body text); INSERT INTO masked VALUES (1, 'a', 'long')");
+        Map<String, String> options = options("masked");
+        options.putAll(Map.of("scan.columns", "read", "debezium.column.mask.with.3.chars", "public.masked.secret"));
+        try (DeclaredTable masked = declare("masked", "id INT, secret STRING", options)) {
+            masked.await("1, ***");
         }
     }
 
