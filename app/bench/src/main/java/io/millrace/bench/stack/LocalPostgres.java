@@ -84,7 +84,8 @@ final class LocalPostgres implements AutoCloseable {
         return folders;
     }
 
-    void start() throws IOException, InterruptedException {
+    /** @param moreSettings such as {@code wal_level=logical} */
+    void start(String... moreSettings) throws IOException, InterruptedException {
         Path home = Files.createTempDirectory("millrace-bench-postgres");
         folder = home;
         Files.writeString(home.resolve("password"), password);
@@ -101,13 +102,15 @@ final class LocalPostgres implements AutoCloseable {
                 "--pwfile=password",
                 "--auth=scram-sha-256",
                 "--no-locale",
+                "--encoding=UTF8",
                 "--no-sync");
         if (Servers.start(initdb, log).waitFor() != 0) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "PostgreSQL's initdb failed:\n" + Files.readString(log));
         }
         port = Servers.freePorts(1)[0];
         ProcessBuilder postgres = command("postgres", "-D", "data", "-p", String.valueOf(port));
-        SETTINGS.forEach(setting -> postgres.command().addAll(List.of("-c", setting)));
+        Stream.concat(SETTINGS.stream(), Stream.of(moreSettings))
+                .forEach(setting -> postgres.command().addAll(List.of("-c", setting)));
         server = Servers.start(postgres, log);
         Servers.awaitPort("PostgreSQL", server, port, log);
         while (isStartingUp()) {
@@ -134,6 +137,11 @@ final class LocalPostgres implements AutoCloseable {
 
     String url() {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
+    }
+
+    /** As {@code millrace init --from} takes it. */
+    String importUrl() {
+        return "postgresql://" + USER + "@127.0.0.1:" + port + "/postgres";
     }
 
     String password() {

@@ -2,13 +2,18 @@ package io.millrace.bench.stack;
 
 import io.millrace.bench.run.BenchEngine;
 import io.millrace.bench.run.ChildJvm;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +24,7 @@ final class MillraceServer implements AutoCloseable {
     private final int brokerPort;
     private final int sqlPort;
     private final int httpPort;
+    private final Map<String, String> environment = new HashMap<>();
     private @Nullable Process process;
     private @Nullable String externalBroker;
 
@@ -34,11 +40,7 @@ final class MillraceServer implements AutoCloseable {
 
     /** Returns when the SQL port accepts connections. */
     void start(List<String> moreJvmOptions) throws IOException, InterruptedException {
-        List<String> options = new ArrayList<>(BenchEngine.NATIVE.jvmOptions());
-        options.add("-Xmx" + settings.heap());
-        options.add("-Dmillrace.cache=" + project.resolveSibling("plans"));
-        options.addAll(moreJvmOptions);
-        options.addAll(settings.jvmOptions());
+
         List<String> arguments = List.of(
                 "up",
                 project.toString(),
@@ -47,9 +49,34 @@ final class MillraceServer implements AutoCloseable {
                 "--sql-port=" + sqlPort,
                 "--port=" + httpPort,
                 "--registry-port=0");
-        Path log = project.resolveSibling("millrace.log");
-        process = Servers.start(ChildJvm.withJars(settings.program(), options, arguments, List.of()), log);
-        Servers.awaitPort("Millrace", process, sqlPort, log);
+        process = launch(moreJvmOptions, arguments);
+        Servers.awaitPort("Millrace", process, sqlPort, log());
+    }
+
+    /** Creates the project from the tables and views of a database. Called before it starts. */
+    void importFrom(LocalPostgres database) throws IOException, InterruptedException {
+        environment.put("PGPASSWORD", database.password());
+        process = launch(List.of(), List.of("init", project.toString(), "--from", database.importUrl(), "--views"));
+        if (process.waitFor() != 0) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE, "The database could not be imported:\n" + Files.readString(log()));
+        }
+    }
+
+    private Process launch(List<String> moreJvmOptions, List<String> arguments) throws IOException {
+        List<String> options = new ArrayList<>(BenchEngine.NATIVE.jvmOptions());
+        options.add("-Xmx" + settings.heap());
+        options.add("-Dmillrace.cache=" + project.resolveSibling("plans"));
+        options.addAll(moreJvmOptions);
+        options.addAll(settings.jvmOptions());
+        ProcessBuilder command = ChildJvm.withJars(settings.program(), options, arguments, List.of());
+        command.environment().putAll(environment);
+        return Servers.start(command, log());
+    }
+
+    /** The output of its last process. */
+    Path log() {
+        return project.resolveSibling("millrace.log");
     }
 
     /** Called before it starts. */

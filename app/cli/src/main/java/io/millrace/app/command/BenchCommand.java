@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             BenchStackCommand.class,
+            BenchDatabaseCommand.class,
             BenchBrokersCommand.class,
             BenchPythonCommand.class,
             BenchReadersCommand.class,

@@ -1,0 +1,78 @@
+package io.millrace.bench.stack;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What {@link DatabaseBench} has measured.
+ *
+ * @param postgresLoad its {@code COPY} and {@code CREATE MATERIALIZED VIEW}
+ * @param start until the server lists all views
+ * @param firstLoad from then until they are current
+ * @param restart after an orderly stop, from the start of the process until all views are current
+ * @param comparedRows in the last of the comparisons
+ * @param differences empty if all views had PostgreSQL's rows
+ */
+public record DatabaseResult(
+        int orders,
+        long databaseBytes,
+        Cost postgresLoad,
+        Cost start,
+        Cost firstLoad,
+        Footprint footprint,
+        Steady steady,
+        Cost restart,
+        long comparedRows,
+        List<String> differences) {
+    public record Cost(double seconds, double cpuSeconds) {
+        private String text() {
+            return String.format(Locale.ROOT, "%,.1f s, %,.1f CPU s", seconds, cpuSeconds);
+        }
+    }
+
+    /**
+     * After the first load and the transactions.
+     *
+     * @param stateBytes the state and tables that are in memory
+     * @param residentBytes of the whole process; 0 where the system does not say
+     * @param diskBytes the project's folder and spilled files
+     */
+    public record Footprint(long stateBytes, long budgetBytes, long residentBytes, long diskBytes) {}
+
+    /** @param catchUpSeconds from the last commit until all views have been read with it */
+    public record Steady(long transactions, double perSecond, double cpuMillisEach, double catchUpSeconds) {}
+
+    public String text() {
+        return String.format(
+                Locale.ROOT,
+                """
+                database      %,d orders, %,d MB
+                PostgreSQL    %s for COPY and CREATE MATERIALIZED VIEW
+                start         %s
+                first load    %s: %,.1f times PostgreSQL's CPU time
+                memory        %,d MB of state and tables, of a budget of %,d MB; %,d MB resident
+                disk          %,d MB: %,.1f times the database
+                transactions  %,d at %,.1f a second, %,.1f CPU ms each; current %,.1f s after the last
+                restart       %s
+                rows          %,d compared, %s
+                """,
+                orders,
+                databaseBytes >> 20,
+                postgresLoad.text(),
+                start.text(),
+                firstLoad.text(),
+                firstLoad.cpuSeconds() / postgresLoad.cpuSeconds(),
+                footprint.stateBytes() >> 20,
+                footprint.budgetBytes() >> 20,
+                footprint.residentBytes() >> 20,
+                footprint.diskBytes() >> 20,
+                (double) footprint.diskBytes() / databaseBytes,
+                steady.transactions(),
+                steady.perSecond(),
+                steady.cpuMillisEach(),
+                steady.catchUpSeconds(),
+                restart.text(),
+                comparedRows,
+                differences.isEmpty() ? "all equal" : "not all equal");
+    }
+}
