@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** Describes how far one run of a copy has got, and estimates the rest from its speed. Used by the stream's thread. */
 final class CopyProgress {
-    private static final Duration MIN_MEASURED = Duration.ofSeconds(2);
+    private static final Duration MIN_MEASURED = Duration.ofSeconds(10);
     private static final Duration FIRST_LOG = Duration.ofSeconds(5);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
     private static final int MAX_SECONDS = 90;
