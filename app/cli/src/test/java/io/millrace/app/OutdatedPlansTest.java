@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,46 @@ class OutdatedPlansTest {
             awaitVerified("scaled equal duckdb", "above equal duckdb");
 
             refusedSqlKeepsRunningUntilItIsEdited(up, file);
+        }
+    }
+
+    /** The plan of another comparison stands in for one that is wrong for NaN. */
+    @Test
+    void aCorrectionKeepsItsStateOnRequest() throws Exception {
+        String sql = """
+        SET 'table.sql-dialect' = 'postgres';
+        CREATE TABLE readings (site int, level float8) WITH ('connector' = 'kafka', 'topic' = 'readings', 'format' = 'json',
+          'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset');
+        CREATE MATERIALIZED VIEW high AS SELECT site, count(*) AS n FROM readings WHERE 5 <> level GROUP BY site;
+        """;
+        Path file = Files.writeString(folder.resolve("high.sql"), sql);
+        try (RunningFolder up = new RunningFolder(folder, 1)) {
+            up.post("/api/topics/readings", Map.of("site", 1, "level", 7));
+            up.awaitRows("high", "1 1");
+            up.expire("readings");
+        }
+        Files.writeString(file, sql.replace("<>", "<"));
+        PipelineStates states = new PipelineStates(folder.resolve(".millrace/broker/pipelines"), "");
+        edit(states.folderOf("high").orElseThrow().resolve("plan.json"), json -> {
+            json.withObject("/revision").put("number", 5);
+            replace(json, "sql", "< >", "<");
+            replace(json, "sql", "<>", "<");
+        });
+
+        try (RunningFolder up = new RunningFolder(folder, 1)) {
+            RunningFolder.until(
+                    "the correction waits", () -> up.text("/api/pipelines").contains("--keep-state"));
+            assertThat(up.text("/api/pipelines"))
+                    .contains("has not met your data")
+                    .doesNotContain("starting empty");
+            assertThat(up.text("/health")).contains("NaN");
+
+            up.command("apply", "high", "--keep-state");
+            RunningFolder.until(
+                    "it is healthy",
+                    () -> up.get("/health").path("status").asText().equals("ok"));
+            up.post("/api/topics/readings", List.of(Map.of("site", 1, "level", 1), Map.of("site", 1, "level", "NaN")));
+            up.awaitRows("high", "1 2");
         }
     }
 

@@ -245,14 +245,15 @@ final class VersionChanges {
             return new Rebuild(change);
         }
         StateMapping mapping = change.mapping();
-        boolean canKeepState = mapping != null && !mapping.dropsState() && change.keepStateObstacle(mapping) == null;
-        if (canKeepState && command(pipeline, change.wanted()).orElse(null) == OnChange.KEEP_STATE) {
-            return new Continue(Objects.requireNonNull(mapping));
+        String obstacle = change.keepStateObstacle(mapping);
+        String keep = "\nmillrace apply " + pipeline + " --keep-state   ";
+        if (mapping == null || obstacle != null) {
+            keep += "is not possible: " + obstacle;
+        } else if (command(pipeline, change.wanted()).orElse(null) == OnChange.KEEP_STATE) {
+            return new Continue(mapping);
+        } else {
+            keep += "is right only if the fault has not met your data; it " + keepingState(mapping, false);
         }
-        String keep = canKeepState
-                ? "\nmillrace apply " + pipeline
-                        + " --keep-state   corrects only new input, which is enough if the fault has not met your data"
-                : "";
         return new Wait(new MillraceException(
                 ErrorCode.DATA,
                 "The corrected plan of " + pipeline + " waits for a decision. If it were rebuilt, " + harms.describe(),
