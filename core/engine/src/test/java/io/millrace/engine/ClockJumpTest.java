@@ -2,6 +2,7 @@ package io.millrace.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.engine.recovery.RestoreBudget;
 import io.millrace.engine.recovery.RestorePoints;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.run.ClockAhead;
@@ -91,18 +92,18 @@ class ClockJumpTest {
         try (NativePipeline pipeline = start(state)) {
             snapshotOneMoreEvent(pipeline);
         }
-        points.add(state, "before", machine.millis(), DAY);
+        points.add(state, "before", machine.millis(), DAY, new RestoreBudget());
         try (NativePipeline pipeline = start(state)) {
             jump(pipeline);
         }
-        points.add(state, "after", machine.millis(), DAY);
+        points.add(state, "after", machine.millis(), DAY, new RestoreBudget());
 
         assertThat(points.list())
                 .filteredOn(point -> point.millis() <= machine.millis())
                 .extracting(RestorePoints.Point::version)
                 .containsExactly("before");
 
-        points.add(points.list().get(0).folder(), "rewound", machine.millis(), DAY);
+        points.add(points.list().get(0).folder(), "rewound", machine.millis(), DAY, new RestoreBudget());
         assertThat(points.list()).extracting(RestorePoints.Point::version).containsExactly("before", "rewound");
     }
 }

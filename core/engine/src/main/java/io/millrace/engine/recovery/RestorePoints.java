@@ -23,14 +23,6 @@ import java.util.regex.Pattern;
 public final class RestorePoints {
     private static final int MAX_POINTS = 24;
 
-    /** Together they may take so many times the size of the newest, or {@link #MIN_BUDGET_BYTES}. */
-    private static final int BUDGET_FACTOR = 4;
-
-    private static final long MIN_BUDGET_BYTES = 1L << 30;
-
-    /** But no more than this fraction of the free space. */
-    private static final int FREE_SPACE_DIVISOR = 4;
-
     private static final long MAX_AHEAD_MILLIS = 60_000;
 
     private static final Pattern NAME = Pattern.compile("(\\d+)-(\\w+)");
@@ -61,7 +53,8 @@ public final class RestorePoints {
     }
 
     /** Keeps the newest snapshot of a state folder, and drops the points that are no longer wanted. */
-    public void add(Path state, String version, long nowMillis, Duration retention) throws IOException {
+    public void add(Path state, String version, long nowMillis, Duration retention, RestoreBudget shared)
+            throws IOException {
         if (retention.isZero()) {
             FileTrees.delete(folder);
             return;
@@ -85,9 +78,7 @@ public final class RestorePoints {
             delete(points.remove(0));
         }
         long newestBytes = bytes(points.subList(points.size() - 1, points.size()));
-        long budget = Math.min(
-                Math.max(MIN_BUDGET_BYTES, BUDGET_FACTOR * newestBytes),
-                newestBytes + folder.toFile().getUsableSpace() / FREE_SPACE_DIVISOR);
+        long budget = shared.allowedBytes(folder, newestBytes, folder.toFile().getUsableSpace());
         while (points.size() > MAX_POINTS || (points.size() > 1 && bytes(points) > budget)) {
             delete(points.remove(leastUseful(points, nowMillis)));
         }

@@ -31,7 +31,7 @@ class RestorePointsTest {
         Path state = state();
         RestorePoints points = new RestorePoints(folder.resolve("points"));
         for (long minute = 1; minute <= 150; minute++) {
-            points.add(state, minute <= 77 ? "old" : "new", minute * MINUTE, Duration.ofHours(2));
+            points.add(state, minute <= 77 ? "old" : "new", minute * MINUTE, Duration.ofHours(2), new RestoreBudget());
         }
 
         List<Long> minutes =
@@ -44,8 +44,21 @@ class RestorePointsTest {
         }
         assertThat(StateFolder.hasSnapshot(points.list().get(0).folder())).isTrue();
 
-        points.add(state, "new", 151 * MINUTE, Duration.ZERO);
+        points.add(state, "new", 151 * MINUTE, Duration.ZERO, new RestoreBudget());
         assertThat(points.list()).isEmpty();
+    }
+
+    @Test
+    void allPipelinesShareOneBudget() throws IOException {
+        RestoreBudget budget = new RestoreBudget();
+        Path small = Files.createDirectory(folder.resolve("small"));
+        Path large = Files.createDirectory(folder.resolve("large"));
+        long gigabyte = 1L << 30;
+
+        assertThat(budget.allowedBytes(large, 4 * gigabyte, 100 * gigabyte)).isEqualTo(8 * gigabyte);
+        assertThat(budget.allowedBytes(small, 0, 100 * gigabyte)).isEqualTo(gigabyte);
+        assertThat(budget.allowedBytes(large, 4 * gigabyte, 100 * gigabyte)).isEqualTo(7 * gigabyte);
+        assertThat(budget.allowedBytes(large, 4 * gigabyte, 0)).isEqualTo(4 * gigabyte);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.millrace.engine.graph.OptionMeaning;
 import io.millrace.engine.journal.JournalLayout;
 import io.millrace.engine.journal.RowJournal;
 import io.millrace.engine.recovery.InputProgress;
+import io.millrace.engine.recovery.RestoreBudget;
 import io.millrace.engine.recovery.RestorePoints;
 import io.millrace.engine.recovery.SourceMove;
 import io.millrace.engine.recovery.StateFiles;
@@ -61,6 +62,7 @@ public final class StateTransitions {
     private static final Logger LOG = LoggerFactory.getLogger(StateTransitions.class);
 
     private final PipelineStates states;
+    private final RestoreBudget restoreBudget = new RestoreBudget();
     private final TableTraits traits;
 
     public StateTransitions(PipelineStates states, TableTraits traits) {
@@ -191,7 +193,12 @@ public final class StateTransitions {
         try {
             if (states.versions(pipeline).current().equals(id)) {
                 new RestorePoints(states.folder(pipeline, POINTS))
-                        .add(states.stateFolder(pipeline, id), id, System.currentTimeMillis(), retention);
+                        .add(
+                                states.stateFolder(pipeline, id),
+                                id,
+                                System.currentTimeMillis(),
+                                retention,
+                                restoreBudget);
             }
         } catch (IOException | MillraceException e) {
             LOG.warn("A snapshot of {} cannot be kept for a rewind: {}", pipeline, e.toString());
