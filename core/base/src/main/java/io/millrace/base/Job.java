@@ -58,9 +58,10 @@ public final class Job implements AutoCloseable {
         return name;
     }
 
-    /** The CPU time of its completed steps; 0 if the JVM does not measure it. */
+    /** The CPU time of its steps, with the one that is running; 0 if the JVM does not measure it. */
     public long cpuNanos() {
-        return cpuNanos;
+        long completed = cpuNanos; // first, so that a step which ends now is not counted twice
+        return completed + scheduler.runningCpuNanos(this);
     }
 
     /** No step begins after this call. It does not wait for one that runs. */

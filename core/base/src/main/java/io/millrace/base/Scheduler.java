@@ -189,6 +189,17 @@ public final class Scheduler {
         alertWatcher(now);
     }
 
+    /** The CPU time of the step that a job is in. */
+    synchronized long runningCpuNanos(Job job) {
+        for (Worker worker : busy) {
+            if (job.equals(worker.job) && THREADS.isThreadCpuTimeSupported()) {
+                long usedNanos = THREADS.getThreadCpuTime(worker.thread.getId()) - worker.chargedNanos;
+                return Math.max(0, Math.min(nowNanos() - worker.sinceNanos, usedNanos));
+            }
+        }
+        return 0;
+    }
+
     synchronized void interrupt(Job job) {
         if (job.defersInterrupts) {
             job.hasDeferredInterrupt = true;
@@ -314,6 +325,9 @@ public final class Scheduler {
     private final class Worker {
         private volatile @Nullable Job job;
 
+        /** The CPU time of its thread that completed steps account for. */
+        private volatile long chargedNanos;
+
         // Guarded by the scheduler.
         private Standing standing = Standing.COUNTED;
         private long sinceNanos;
@@ -340,6 +354,7 @@ public final class Scheduler {
                 long before = cpuNanos;
                 long tookNanos = nowNanos() - startNanos;
                 cpuNanos = tookNanos < UNMEASURED_NANOS ? before + tookNanos : cpuNanos();
+                chargedNanos = cpuNanos;
                 next.addCpuNanos(Math.max(0, Math.min(tookNanos, cpuNanos - before)));
                 finish(this, next, delayNanos);
             }

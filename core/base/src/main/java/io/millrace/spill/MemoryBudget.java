@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,14 @@ public final class MemoryBudget {
     /** What the broker, the planner and buffers need beside the budget, apart from a share of the rest. */
     private static final long RESERVED_BYTES = 128L << 20;
 
-    /** Every owner may cache this fraction of the budget, whatever others hold. */
+    /** Every owner may cache this fraction of the budget, whatever others hold, or a smaller one so that all together have a quarter. */
     private static final int MIN_SHARE_DIVISOR = 32;
+
+    /** The rows that wait within epochs may take this fraction  of the budget. */
+    private static final int WAITING_ROWS_DIVISOR = 8;
+
+    /** How many times more an owner may hold while it is {@linkplain Account#setLoading loading}. */
+    private static final int LOADING_WEIGHT = 32;
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,12})\\s*([kmg]?)b?");
 
@@ -34,7 +41,10 @@ public final class MemoryBudget {
 
     private final long limitBytes;
     private final Set<Account> accounts = new LinkedHashSet<>();
+    private final MemoryPool waitingRows;
+    private final LongSupplier inFlightBytes;
     private long totalBytes;
+    private volatile long minShareBytes;
 
     /** Owners that hold more than this have to move data to disk. */
     private volatile long levelBytes = Long.MAX_VALUE;
@@ -52,7 +62,14 @@ public final class MemoryBudget {
     public record Usage(Owner owner, long memoryBytes, long pinnedBytes, long diskBytes) {}
 
     public MemoryBudget(long limitBytes) {
+        this(limitBytes, () -> 0);
+    }
+
+    /** @param inFlightBytes what else counts in it; state makes room for that, up to half of the budget */
+    MemoryBudget(long limitBytes, LongSupplier inFlightBytes) {
+        this.inFlightBytes = inFlightBytes;
         this.limitBytes = limitBytes;
+        this.waitingRows = new MemoryPool(limitBytes / WAITING_ROWS_DIVISOR);
     }
 
     /** The budget of this process: {@link #PROPERTY}, or else what fits the heap. */
@@ -60,7 +77,8 @@ public final class MemoryBudget {
         MemoryBudget budget = process;
         if (budget == null) {
             String setting = System.getProperty(PROPERTY);
-            budget = new MemoryBudget(setting == null ? defaultLimit(tenuredBytes()) : parse(setting));
+            budget = new MemoryBudget(
+                    setting == null ? defaultLimit(tenuredBytes()) : parse(setting), MemoryPool::bytesOfProcess);
             process = budget;
         }
         return budget;
@@ -102,6 +120,11 @@ public final class MemoryBudget {
         return limitBytes;
     }
 
+    /** For the rows between the operators of all running epochs. */
+    public MemoryPool waitingRows() {
+        return waitingRows;
+    }
+
     /** @param onPressure called on any thread when the owner should look at {@link Account#allowedBytes}; it must not block */
     public synchronized Account open(Owner owner, Runnable onPressure) {
         Account account = new Account(owner, onPressure);
@@ -122,7 +145,9 @@ public final class MemoryBudget {
             }
             totalBytes += usage.memoryBytes() - account.usage.memoryBytes();
             account.usage = usage;
-            levelBytes = totalBytes <= limitBytes ? Long.MAX_VALUE : level();
+            minShareBytes = limitBytes / Math.max(MIN_SHARE_DIVISOR, 4 * accounts.size());
+            long available = limitBytes - Math.min(limitBytes / 2, inFlightBytes.getAsLong() + waitingRows.usedBytes());
+            levelBytes = totalBytes <= available ? Long.MAX_VALUE : level(available);
             if (levelBytes != Long.MAX_VALUE) {
                 accounts.stream()
                         .filter(other -> other != account && other.usage.memoryBytes() > other.allowedBytes())
@@ -133,16 +158,17 @@ public final class MemoryBudget {
     }
 
     /** The highest cap on what one owner holds with which all fit the budget. */
-    private long level() {
+    private long level(long availableBytes) {
         long low = 0;
         long high = limitBytes;
         while (low < high) {
             long middle = (low + high + 1) >>> 1;
             long sum = 0;
             for (Account account : accounts) {
-                sum += Math.max(account.usage.pinnedBytes(), Math.min(account.usage.memoryBytes(), middle));
+                sum += Math.max(
+                        account.usage.pinnedBytes(), Math.min(account.usage.memoryBytes(), middle * account.weight));
             }
-            if (sum <= limitBytes) {
+            if (sum <= availableBytes) {
                 low = middle;
             } else {
                 high = middle - 1;
@@ -155,6 +181,7 @@ public final class MemoryBudget {
     public final class Account implements AutoCloseable {
         private final Runnable onPressure;
         private volatile Usage usage;
+        private volatile int weight = 1;
 
         private Account(Owner owner, Runnable onPressure) {
             this.onPressure = onPressure;
@@ -168,9 +195,16 @@ public final class MemoryBudget {
             }
         }
 
+        /** A load reads its state all over, while most other state is at rest. So the others spill first. */
+        public void setLoading(boolean isLoading) {
+            weight = isLoading ? LOADING_WEIGHT : 1;
+            update(this, usage);
+        }
+
         /** How much the owner may hold; {@link Long#MAX_VALUE} while everything fits. */
         public long allowedBytes() {
-            return Math.max(levelBytes, usage.pinnedBytes() + limitBytes / MIN_SHARE_DIVISOR);
+            long level = levelBytes;
+            return level == Long.MAX_VALUE ? level : Math.max(level * weight, usage.pinnedBytes() + minShareBytes);
         }
 
         @Override

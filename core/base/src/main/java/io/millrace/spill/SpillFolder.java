@@ -1,6 +1,7 @@
 package io.millrace.spill;
 
 import io.millrace.base.Backoff;
+import io.millrace.base.DiskSpace;
 import io.millrace.base.FileTrees;
 import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
@@ -12,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,6 +69,12 @@ public final class SpillFolder implements AutoCloseable {
     /** What a write waits for, as in "room in /data"; null if none does. */
     public @Nullable String waitingFor() {
         return waitingFor;
+    }
+
+    /** That of its own files, and that of temporary ones. */
+    public List<DiskSpace> disks() {
+        Path temporary = temporaryDirectory();
+        return List.of(DiskSpace.of(Objects.requireNonNullElse(directory, temporary)), DiskSpace.of(temporary));
     }
 
     /** Makes writes fail that would wait for the disk. */

@@ -8,6 +8,7 @@ import io.millrace.spill.MemoryBudget.Kind;
 import io.millrace.spill.MemoryBudget.Owner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MemoryBudgetTest {
@@ -47,6 +48,41 @@ class MemoryBudgetTest {
         pinned.report(5_000, 5_000, 0);
         assertThat(other.allowedBytes()).isEqualTo(100);
         assertThat(pinned.allowedBytes()).isGreaterThan(5_000);
+    }
+
+    @Test
+    void stateAtRestGivesWayToALoad() {
+        Account resting = open("resting");
+        Account loading = open("loading");
+        resting.report(3_000, 0, 0);
+        loading.report(2_500, 0, 0);
+
+        loading.setLoading(true);
+        assertThat(resting.allowedBytes()).isEqualTo(700);
+        assertThat(loading.allowedBytes()).isGreaterThan(2_500);
+
+        loading.setLoading(false);
+        assertThat(loading.allowedBytes()).isEqualTo(1_600);
+    }
+
+    @Test
+    void theMinimumsOfManyOwnersFitTheBudget() {
+        List<Account> owners = Stream.generate(() -> open("view")).limit(100).toList();
+        owners.forEach(owner -> owner.report(1_000, 0, 0));
+
+        assertThat(owners.stream().mapToLong(Account::allowedBytes).sum()).isEqualTo(3_200);
+    }
+
+    @Test
+    void stateMakesRoomForBytesInFlight() {
+        MemoryBudget shared = new MemoryBudget(3_200, () -> 500);
+        Account state = shared.open(new Owner(Kind.PIPELINE, "view", "join"), () -> {});
+        try (MemoryPool.Lease rows = shared.waitingRows().lease()) {
+            rows.add(200);
+            state.report(3_000, 0, 0);
+
+            assertThat(state.allowedBytes()).isEqualTo(2_500);
+        }
     }
 
     @Test

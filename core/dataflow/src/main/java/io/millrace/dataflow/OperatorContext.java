@@ -64,4 +64,7 @@ public interface OperatorContext {
     default boolean fitsInMemory(long stateBytes) {
         return true;
     }
+
+    /** Throws if the epoch has to end. An operator that can work for long without emitting rows calls it after about a batch of that work. */
+    default void checkCanceled() {}
 }

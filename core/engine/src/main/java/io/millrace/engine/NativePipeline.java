@@ -9,6 +9,7 @@ import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.recovery.StateKeeper;
 import io.millrace.engine.run.ClockAhead;
+import io.millrace.engine.run.EpochCanceledException;
 import io.millrace.engine.run.EpochLoop;
 import io.millrace.engine.run.Latency;
 import io.millrace.engine.run.PipelineCounters;
@@ -102,6 +103,8 @@ public final class NativePipeline implements AutoCloseable {
         } catch (InterruptedException e) {
             state = State.STOPPED;
             Thread.currentThread().interrupt();
+        } catch (EpochCanceledException e) {
+            state = State.STOPPED;
         } catch (MillraceException e) {
             failure = e;
             state = State.FAILED;
@@ -201,6 +204,11 @@ public final class NativePipeline implements AutoCloseable {
         return loop.waitingFor();
     }
 
+    /** A sentence about a long epoch, load or recovery; null if there is none. */
+    public @Nullable String activity() {
+        return loop.activity();
+    }
+
     /** Null unless its processing time is ahead of the machine's clock. */
     public @Nullable ClockAhead clockAhead() {
         return loop.clockAhead();
@@ -269,7 +277,8 @@ public final class NativePipeline implements AutoCloseable {
     public void stop() throws InterruptedException {
         loop.requestStop();
         if (ended.getCount() > 0 && !await(stopTimeoutMillis)) {
-            // The destination does not take what is on its way: give up waiting for it.
+            // The epoch is long, or the destination does not take what is on its way.
+            loop.cancel();
             job.interrupt();
             var unused = await(GIVE_UP_TIMEOUT_MILLIS);
         }

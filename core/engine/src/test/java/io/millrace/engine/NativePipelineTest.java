@@ -3,10 +3,15 @@ package io.millrace.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.base.Scheduler;
+import io.millrace.data.Batch;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.DeadLetters;
+import io.millrace.dataflow.OperatorContext;
+import io.millrace.dataflow.Output;
+import io.millrace.dataflow.StatelessOperator;
 import io.millrace.engine.run.MiniBatch;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.testkit.Await;
@@ -92,6 +97,43 @@ class NativePipelineTest {
         assertThat(sink.isClosed()).isTrue();
         assertThat(sink.isFinished()).isFalse();
         pipeline.close();
+    }
+
+    @Test
+    void anEndlessEpochReportsItsWorkAndIsCanceled() throws Exception {
+        MemorySource source = new MemorySource(TestGraphs.WORDS, "a").append("a", TestRow.row("x", 1L));
+        try (NativePipeline pipeline = NativePipeline.start(
+                "endless",
+                TestGraphs.byKey(source, sink, "Endless", Endless::new),
+                PipelineSettings.of(1, deadLetters))) {
+            Await.until(
+                    "its CPU time and rows count",
+                    () -> pipeline.counters().nodes().get(1).rowsIn() == 1
+                            && Scheduler.EPOCHS.jobs().stream()
+                                    .anyMatch(job ->
+                                            job.name().equals("endless-epochs") && job.cpuNanos() > 300_000_000));
+
+            pipeline.stop();
+
+            assertThat(pipeline.await(Await.LIMIT.toMillis())).isTrue();
+            assertThat(pipeline.state()).isEqualTo(NativePipeline.State.STOPPED);
+        }
+    }
+
+    private static final class Endless implements StatelessOperator {
+        private OperatorContext context;
+
+        @Override
+        public void open(OperatorContext newContext) {
+            context = newContext;
+        }
+
+        @Override
+        public void process(int input, Batch batch, Output output) {
+            while (true) {
+                context.checkCanceled();
+            }
+        }
     }
 
     @Test

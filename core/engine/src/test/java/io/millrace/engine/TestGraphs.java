@@ -95,7 +95,7 @@ public final class TestGraphs {
         return byKey(source, sink, "RunningCounts", RunningCounts::new);
     }
 
-    private static Graph byKey(Source source, Sink sink, String name, OperatorFactory operator) {
+    static Graph byKey(Source source, Sink sink, String name, OperatorFactory operator) {
         return new Graph(
                 List.of(
                         new GraphNode.SourceNode(0, 1, "Source", "words", source, null),

@@ -29,6 +29,9 @@ public interface EvaluationContext {
         throw row.failure();
     }
 
+    /** Throws if the epoch has to end. */
+    default void checkCanceled() {}
+
     /** A context of fixed times. */
     static EvaluationContext of(long processingTimeMillis, long watermarkMillis) {
         record Fixed(long processingTimeMillis, long watermarkMillis, RandomGenerator random)

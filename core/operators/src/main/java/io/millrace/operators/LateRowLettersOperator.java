@@ -85,6 +85,11 @@ public final class LateRowLettersOperator extends WrappedOperator {
         }
 
         @Override
+        public void checkCanceled() {
+            engine.checkCanceled();
+        }
+
+        @Override
         public EpochClock clock() {
             return engine.clock();
         }

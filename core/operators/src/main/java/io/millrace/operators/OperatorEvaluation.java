@@ -41,4 +41,9 @@ public record OperatorEvaluation(OperatorContext context) implements EvaluationC
     public void reject(FailedRow row) {
         context.reject(row);
     }
+
+    @Override
+    public void checkCanceled() {
+        context.checkCanceled();
+    }
 }

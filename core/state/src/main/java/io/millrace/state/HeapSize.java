@@ -17,6 +17,9 @@ public final class HeapSize {
     /** An object with a few fields, and any value whose size is unknown. */
     private static final int OBJECT_BYTES = 48;
 
+    /** A binary value is a section, an array of segments, a segment with its flag, and an array of bytes. */
+    private static final int SECTION_BYTES = 144;
+
     private static final int BOX_BYTES = 16;
     private static final int SAMPLES = 32;
 
@@ -46,7 +49,7 @@ public final class HeapSize {
         } else if (value instanceof LazyBinaryFormat<?> lazy) {
             return BOX_BYTES + of(lazy.getBinarySection()) + of(lazy.getJavaObject());
         } else if (value instanceof BinarySection section) {
-            return OBJECT_BYTES + (long) section.getSizeInBytes();
+            return SECTION_BYTES + (long) section.getSizeInBytes();
         } else if (value instanceof String text) {
             return OBJECT_BYTES + (long) text.length();
         } else if (value instanceof byte[] bytes) {

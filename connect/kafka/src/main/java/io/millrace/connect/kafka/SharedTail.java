@@ -1,12 +1,15 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.data.Limits;
 import io.millrace.dataflow.SourceBatch;
+import io.millrace.spill.MemoryPool;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,11 @@ final class SharedTail {
 
     private final Map<Object, Map<TopicPartition, Long>> positionsOfReaders = new HashMap<>();
     private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
+
+    /** What each chunk was counted with. */
+    private final ArrayDeque<Long> chunkBytes = new ArrayDeque<>();
+
+    private final MemoryPool.Lease memory = MemoryPool.SHARED_EVENTS.lease();
     private final Map<TopicPartition, Long> ends = new HashMap<>();
     private @Nullable List<Boolean> union;
     private @Nullable Object leader;
@@ -50,7 +58,18 @@ final class SharedTail {
     private volatile Map<String, Long> lag = Map.of();
 
     /** What one poll gave. */
-    record Chunk(long number, List<Boolean> columns, Map<TopicPartition, Part> parts) {}
+    record Chunk(long number, List<Boolean> columns, Map<TopicPartition, Part> parts) {
+        long bytes() {
+            long bytes = 0;
+            for (Part part : parts.values()) {
+                bytes += part.events().heapBytes();
+                for (SourceBatch batch : Objects.requireNonNullElse(part.batches(), List.<SourceBatch>of())) {
+                    bytes += batch.sizeBytes();
+                }
+            }
+            return bytes;
+        }
+    }
 
     /**
      * The offsets {@code [from, to)} of a partition.
@@ -123,7 +142,9 @@ final class SharedTail {
         }
         boolean hasMoved = !positions.equals(ends);
         if (hasMoved) {
-            chunks.clear();
+            while (!chunks.isEmpty()) {
+                dropOldest();
+            }
             ends.clear();
             ends.putAll(positions);
         }
@@ -143,8 +164,13 @@ final class SharedTail {
 
     private void dropPassedChunks() {
         while (!chunks.isEmpty() && positionsOfReaders.size() == readers.size() && isPassed(chunks.element())) {
-            chunks.remove();
+            dropOldest();
         }
+    }
+
+    private void dropOldest() {
+        chunks.remove();
+        memory.add(-chunkBytes.remove());
     }
 
     private boolean isPassed(Chunk chunk) {
@@ -241,8 +267,11 @@ final class SharedTail {
         if (!parts.isEmpty()) {
             chunks.add(new Chunk(++lastNumber, columns, parts));
             parts.forEach((partition, part) -> ends.put(partition, part.to()));
-            if (chunks.size() > MAX_CHUNKS) {
-                chunks.remove();
+            chunkBytes.add(chunks.getLast().bytes());
+            memory.add(chunkBytes.getLast());
+            while (chunks.size() > MAX_CHUNKS
+                    || (chunks.size() > 1 && memory.isFull() && memory.bytes() > Limits.BATCH_BYTES)) {
+                dropOldest();
             }
         }
         if (hasBacklog ? lastNumber % CHUNKS_PER_WAKE_UP == 0 : hadBacklog || !parts.isEmpty()) {

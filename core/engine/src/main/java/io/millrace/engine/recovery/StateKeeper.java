@@ -5,6 +5,7 @@ import io.millrace.base.Job;
 import io.millrace.base.Scheduler;
 import io.millrace.dataflow.Steps;
 import io.millrace.engine.epoch.EpochRecord;
+import io.millrace.spill.MemoryPool;
 import io.millrace.state.StateOutput;
 import java.io.Closeable;
 import java.io.IOException;
@@ -47,6 +48,7 @@ public final class StateKeeper implements AutoCloseable {
     private final Queue<Runnable> steps = new ConcurrentLinkedQueue<>();
 
     private final AtomicLong queuedBytes = new AtomicLong();
+    private final MemoryPool.Lease queuedMemory = MemoryPool.SNAPSHOTS.lease();
 
     /** By sink that remembers its epochs, the last one of which rows have arrived. */
     private final Map<Integer, Long> delivered = new ConcurrentHashMap<>();
@@ -239,8 +241,14 @@ public final class StateKeeper implements AutoCloseable {
     }
 
     /** Bytes of parts that are not on the disk yet. */
-    public long queuedBytes() {
+    long queuedBytes() {
         return queuedBytes.get();
+    }
+
+    /** Whether another part may wait for the disk. One always may. */
+    public boolean hasRoom(long maxQueuedBytes) {
+        long queued = queuedBytes();
+        return queued == 0 || (queued < maxQueuedBytes && !queuedMemory.isFull());
     }
 
     /**
@@ -358,6 +366,7 @@ public final class StateKeeper implements AutoCloseable {
                 return;
             }
             queuedBytes.addAndGet(bytes);
+            queuedMemory.add(bytes);
             steps.add(() -> {
                 try {
                     if (!hasFailed) {
@@ -378,6 +387,7 @@ public final class StateKeeper implements AutoCloseable {
                     abandon();
                 } finally {
                     release.run();
+                    queuedMemory.add(-bytes);
                     queuedBytes.addAndGet(-bytes); // only now, so that the next large part can reuse these chunks
                 }
             });
@@ -408,11 +418,13 @@ public final class StateKeeper implements AutoCloseable {
     /** Writes what there is still to write, if that takes little time; then the folder is free for another process. */
     @Override
     public void close() {
+        queuedMemory.close();
         close(() -> {});
     }
 
     /** The same; {@code others} write to the folder too, and are closed before it is given back. */
     public void close(Closeable others) {
+        queuedMemory.close();
         long beganNanos = System.nanoTime();
         while (System.nanoTime() - beganNanos < CLOSE_NANOS && step()) {}
         isClosed = true;

@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.data.Limits;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Source;
 import io.millrace.engine.align.Cut;
@@ -37,12 +38,16 @@ final class AlignedCuts {
     /** A shorter wait for its own table is ordinary back-pressure, and is not reported. */
     private static final long UNREPORTED_HOLD_MILLIS = 5_000;
 
+    /** The parts of a step do not shrink with their output: a rank can emit its whole table for each, however small that is. */
+    private static final int PART_ROWS = 4 * Limits.EPOCH_ROWS;
+
     private final Graph graph;
     private final Timeline timeline;
     private final SourceFeeds feeds;
     private final InstantSource clock;
     private final Member member;
     private final DatabaseSources databases;
+    private final LargeSteps largeSteps;
     private final boolean readsTables;
     private final Map<Integer, String> tables = new HashMap<>();
     private final Map<Integer, Long> watermarks = new HashMap<>();
@@ -78,7 +83,13 @@ final class AlignedCuts {
 
     /** To be made when the sinks have resumed, and before a reader starts. */
     AlignedCuts(
-            Alignment alignment, Graph graph, SourceFeeds feeds, DatabaseSources databases, PipelineSettings settings) {
+            Alignment alignment,
+            Graph graph,
+            SourceFeeds feeds,
+            DatabaseSources databases,
+            LargeSteps largeSteps,
+            PipelineSettings settings) {
+        this.largeSteps = largeSteps;
         this.databases = databases;
         this.graph = graph;
         this.timeline = alignment.timeline();
@@ -147,7 +158,11 @@ final class AlignedCuts {
             goal = cut;
             goalSinceMillis = clock.millis();
         }
-        SourceFeeds.Toward step = feeds.takeToward(cut, maxRows, this::logId);
+        if (!largeSteps.admits(cut)) {
+            goalSinceMillis = clock.millis();
+            return null;
+        }
+        SourceFeeds.Toward step = feeds.takeToward(cut, maxRows, PART_ROWS, this::logId);
         if (step == null) {
             abandonIfUnreachable(cut);
             return null;
@@ -206,6 +221,7 @@ final class AlignedCuts {
         if (!lost.isEmpty()) {
             goal = null;
             feeds.abandonCut();
+            largeSteps.end();
             member.abandon(cut, lost);
         }
     }
@@ -299,6 +315,7 @@ final class AlignedCuts {
     void caughtUp() {
         if (!hasCaughtUp) {
             hasCaughtUp = true;
+            feeds.changeInput(input -> input.setFirstLoad(false));
             member.endCatchUp();
         }
     }

@@ -3,30 +3,41 @@ package io.millrace.engine.run;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchPacker;
 import io.millrace.data.BatchUnpacker;
+import io.millrace.spill.MemoryPool;
 import io.millrace.spill.ScratchFile;
 import io.millrace.spill.SpillFolder;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the batches that wait within one epoch of a dataflow: on the heap up to a limit, and in a temporary file beyond it. Thread-safe.
+ * Holds the batches that wait within one epoch of a dataflow: on the heap while their pool has room, and in a temporary file beyond it. Thread-safe.
  *
  * <p>Which batches go to disk depends on the heap and on the timing of the workers, so nothing else may depend on it. A batch comes back
  * with the same rows, and ends where it ended.
  */
 final class BatchStore {
-    private final LongSupplier limitBytes;
-    private final ScratchFile file;
-    private final AtomicLong heapBytes = new AtomicLong();
-    private volatile boolean hasFile;
+    private static final int GUARANTEED_DIVISOR = 64;
 
-    /** @param limitBytes how much the batches may take on the heap */
-    BatchStore(SpillFolder folder, LongSupplier limitBytes) {
-        this.limitBytes = limitBytes;
+    private final ScratchFile file;
+    private final AtomicLong diskBytes = new AtomicLong();
+
+    private MemoryPool.Lease heap;
+
+    /** What stays on the heap even while others have filled the pool, so that a small epoch needs no file. */
+    private long guaranteedBytes;
+
+    BatchStore(SpillFolder folder, MemoryPool pool) {
         this.file = new ScratchFile(folder);
+        this.heap = pool.lease();
+        this.guaranteedBytes = pool.limitBytes() / GUARANTEED_DIVISOR;
+    }
+
+    /** Before the first batch. */
+    void use(MemoryPool pool) {
+        heap = pool.lease();
+        guaranteedBytes = pool.limitBytes() / GUARANTEED_DIVISOR;
     }
 
     /** A batch that waits. Used by one thread at a time, and only until the epoch ends. */
@@ -88,7 +99,7 @@ final class BatchStore {
 
         @Override
         public void discard() {
-            heapBytes.addAndGet(-get().sizeBytes());
+            heap.add(-get().sizeBytes());
             batch = null;
         }
     }
@@ -96,20 +107,30 @@ final class BatchStore {
     /** Waits if the batch has to go to a disk that is full. */
     Held hold(Batch batch) {
         long bytes = batch.sizeBytes();
-        if (heapBytes.addAndGet(bytes) <= limitBytes.getAsLong()) {
+        heap.add(bytes);
+        if (heap.bytes() <= guaranteedBytes || !heap.isFull()) {
             return new OnHeap(batch);
         }
-        heapBytes.addAndGet(-bytes);
-        hasFile = true;
+        heap.add(-bytes);
         BatchPacker packed = new BatchPacker(batch);
+        diskBytes.addAndGet(packed.length());
         return new OnDisk(batch.size(), file.write(packed.bytes(), packed.length()), packed.references());
     }
 
     /** Deletes the file, when the epoch has ended or failed. */
     void endEpoch() {
-        if (hasFile) {
-            hasFile = false;
+        if (diskBytes.get() > 0) {
+            diskBytes.set(0);
             file.clear();
         }
+    }
+
+    long diskBytes() {
+        return diskBytes.get();
+    }
+
+    void close() {
+        endEpoch();
+        heap.close();
     }
 }

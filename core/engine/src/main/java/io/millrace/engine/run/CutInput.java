@@ -17,14 +17,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the input of a {@link Cut} from the queues of a pipeline's sources. Used under the lock of {@link SourceFeeds}. */
 final class CutInput {
-    /** The input of one step between two points may take this share of the heap before it is divided among epochs. */
-    private static final int HEAP_SHARE = 16;
+    /** For a split of which nothing has been read yet. */
+    static final int ESTIMATED_ROW_BYTES = 128;
 
     private static final long MIN_SPLIT_BYTES = 4L << 20;
+    private static final long MAX_FIRST_LOAD_BYTES = 32L << 20;
 
     private final SortedMap<Integer, SourceFeed> feeds;
-    private final long maxStepBytes =
-            Long.getLong("millrace.max-step-bytes", Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    private final long usualWholeBytes = Long.getLong("millrace.max-step-bytes", StepAdmission.MAX_STEP_BYTES);
+
+    /** A step with more input is divided. */
+    private long maxWholeBytes = usualWholeBytes;
+
+    /** Less once a step has been divided, since nothing is gained by holding much of it then. */
+    private long maxStepBytes = maxWholeBytes;
 
     /**
      * What has been read ahead.
@@ -114,7 +120,34 @@ final class CutInput {
         return feeds.values().stream().mapToLong(SourceFeed::wantedBytes).sum() < maxStepBytes;
     }
 
+    /** The readers of a first load are told that it is incomplete, so it need not be one epoch.  */
+    void setFirstLoad(boolean isFirstLoad) {
+        maxWholeBytes = isFirstLoad ? Math.min(usualWholeBytes, MAX_FIRST_LOAD_BYTES) : usualWholeBytes;
+        maxStepBytes = maxWholeBytes;
+    }
+
+    /** What is left of a cut: its positions, and about how many bytes the queues will hold at a time. */
+    record Rest(long positions, long bytes) {}
+
+    Rest rest(Cut cut) {
+        long positions = 0;
+        double bytes = 0;
+        for (Split split : splits()) {
+            Long limit = limit(cut, split);
+            SplitQueue queue = split.queue();
+            if (limit != null && limit == Long.MAX_VALUE) {
+                bytes += queue.bytes() > MIN_SPLIT_BYTES ? maxStepBytes : queue.bytes();
+            } else if (limit != null && limit > queue.position()) {
+                long read = queue.end() - queue.position();
+                positions += limit - queue.position();
+                bytes += (limit - queue.position()) * (read > 0 ? (double) queue.bytes() / read : ESTIMATED_ROW_BYTES);
+            }
+        }
+        return new Rest(positions, Math.min(maxStepBytes, (long) bytes));
+    }
+
     void wantNothing() {
+        maxStepBytes = maxWholeBytes;
         feeds.values().forEach(feed -> feed.wanted.clear());
     }
 
@@ -144,6 +177,7 @@ final class CutInput {
 
     /** An epoch's share of what is there up to the cut's limits. */
     List<SourceFeeds.TakenBatch> takePart(Cut cut, int maxRows) {
+        maxStepBytes = Math.min(maxWholeBytes, Math.max(MIN_SPLIT_BYTES, maxWholeBytes / 4));
         List<Split> splits = splits();
         return take(splits, batchesToTake(splits, split -> split.queue().rowsOf(batchesWithin(cut, split)), maxRows));
     }

@@ -48,6 +48,7 @@ public final class Dataflow implements AutoCloseable {
     private final LeftOutCounts leftOutCounts = new LeftOutCounts();
     private final MemoryShare memory;
     private final StateMemory stateMemory;
+    private final EpochWatch watch;
     private RandomKey randomKey = RandomKey.create();
     private final Instances instances;
     private final StateParts parts;
@@ -140,6 +141,11 @@ public final class Dataflow implements AutoCloseable {
         this.memory = new MemoryShare(name);
         this.stateMemory = new StateMemory(name);
         this.graph = graph;
+        this.watch = new EpochWatch(
+                graph.nodes().stream().map(GraphNode::name).toList(),
+                stateMemory.folder()::disks,
+                stateMemory::reportInFlight,
+                System::nanoTime);
         this.workers = new Workers(name, workerCount);
         this.instances = new Instances(graph, placement, this::createInstance, stateMemory.batches());
         this.parts = new StateParts(graph, instances.byNode(), instances.exchanges());
@@ -193,6 +199,7 @@ public final class Dataflow implements AutoCloseable {
                 graph.onError() == OnError.DEAD_LETTER,
                 leftOut,
                 memory,
+                watch,
                 stateMemory.add(graph, node, id, operator),
                 () -> keepsAnswers);
     }
@@ -260,6 +267,7 @@ public final class Dataflow implements AutoCloseable {
 
     void endEpoch() {
         stateMemory.batches().endEpoch();
+        watch.endEpoch();
         stateMemory.relieve();
         leftOutCounts.update(graph, instances);
     }
@@ -268,12 +276,17 @@ public final class Dataflow implements AutoCloseable {
         return instances;
     }
 
+    EpochWatch watch() {
+        return watch;
+    }
+
     StateParts parts() {
         return parts;
     }
 
     /** For a {@link SliceLog}, which runs instances itself. */
     void setClock(long epoch, long processingTimeMillis) {
+        watch.beginEpoch();
         clock.epoch = epoch;
         clock.processingTimeMillis = processingTimeMillis;
     }

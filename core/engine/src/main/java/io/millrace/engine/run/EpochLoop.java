@@ -12,6 +12,7 @@ import io.millrace.engine.graph.Graph;
 import io.millrace.engine.recovery.SnapshotExtent;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.recovery.StateKeeper;
+import io.millrace.spill.MemoryPool;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +54,10 @@ public final class EpochLoop implements AutoCloseable {
     /** How far a standby has brought it; null if it is new. */
     private final @Nullable SnapshotExtent followed;
 
-    private final SourceFeeds feeds = new SourceFeeds();
+    private final MemoryPool.Lease readAhead = MemoryPool.READ_AHEAD.lease();
+    private final MemoryPool.Lease undelivered = MemoryPool.OUTPUT.lease();
+    private final SourceFeeds feeds = new SourceFeeds(readAhead);
+    private final LargeSteps largeSteps;
     private final SourceReaders readers;
     private final PipelineClock clock;
     private final EpochPace pace;
@@ -97,7 +102,9 @@ public final class EpochLoop implements AutoCloseable {
         this.catchUp = new CatchUp(graph, feeds, clock.steadyMillis());
         this.pacing = new SourcePacing(Pacer.OF_PROCESS, graph, settings);
         this.readers = new SourceReaders(graph, feeds, pacing);
-        this.cuts = new OrdinaryCuts(name, graph, feeds, pace, pacing, settings);
+        this.largeSteps = new LargeSteps(feeds, StepAdmission.OF_PROCESS.ticket(name, bytes -> dataflow.stateMemory()
+                .holdInput(bytes)));
+        this.cuts = new OrdinaryCuts(name, graph, feeds, pace, pacing, largeSteps, settings);
         this.counters = new LoopCounters(graph, feeds, committer, dataflow);
         this.loading = new TableLoading(graph, feeds, catchUp);
     }
@@ -113,6 +120,7 @@ public final class EpochLoop implements AutoCloseable {
             committer.deliverOnlyNew(found);
             clock.ranAt(dataflow.clockMillis());
             resumed = found.resumed();
+            feeds.changeInput(input -> input.setFirstLoad(resumed == null));
             feeds.watchLosses(found::lost, found.downtimeMillis(settings.clock().millis()));
             feeds.skip(found.holds().transition().skips());
             switchover = new Switchover(
@@ -196,7 +204,11 @@ public final class EpochLoop implements AutoCloseable {
                 switch (phase) {
                     case REPLAYING -> {
                         EpochRecord again = recorded.peek();
-                        yield again == null || again.ranges().isEmpty() || feeds.isReady() ? 0 : Scheduler.NEVER;
+                        yield again == null
+                                        || (largeSteps.admitsReplay(recorded)
+                                                && (again.ranges().isEmpty() || feeds.isReady()))
+                                ? 0
+                                : Scheduler.NEVER;
                     }
                     case BOUNDED -> feeds.hasChanged() ? 0 : Scheduler.afterMillis(AlignedCuts.LOOK_MILLIS);
                     case RUNNING -> cuts.idleNanos();
@@ -279,7 +291,7 @@ public final class EpochLoop implements AutoCloseable {
 
     private Phase replay() {
         EpochRecord again = recorded.element();
-        List<SourceFeeds.TakenBatch> batches = feeds.takeAgain(again);
+        List<SourceFeeds.TakenBatch> batches = largeSteps.admitsReplay(recorded) ? feeds.takeAgain(again) : null;
         if (batches != null) {
             Objects.requireNonNull(lasting).verify(again, batches);
             recorded.remove();
@@ -289,6 +301,7 @@ public final class EpochLoop implements AutoCloseable {
     }
 
     private Phase endReplay() {
+        largeSteps.end();
         if (lasting != null) {
             feeds.expect(new RecordedEpochs(List.of()));
             lasting.caughtUp();
@@ -358,6 +371,9 @@ public final class EpochLoop implements AutoCloseable {
             if (!step.taken().finishedSplits().isEmpty()) {
                 feeds.dropEnded();
             }
+        }
+        if (step != null && step.cut() != null) {
+            largeSteps.end();
         }
         return afterInput(step == null ? SourceFeeds.Taken.NOTHING : step.taken());
     }
@@ -464,14 +480,16 @@ public final class EpochLoop implements AutoCloseable {
         }
         List<Dataflow.SinkTime> times = dataflow.sinkTimes();
         Runnable publish = cuts.onCommit(cut, epoch, times);
+        OutputSize output = OutputSize.of(staged);
+        undelivered.add(output.bytes());
         Runnable onArrival = () -> {
+            undelivered.add(-output.bytes());
             onDelivery.run();
             publish.run();
         };
-        OutputSize output = OutputSize.of(staged);
         committer.deliver(
                 new Committer.Delivery(ran, staged, times, batches, dataflow.takeRejected(), onArrival),
-                output.permits(HEAP_BYTES));
+                output.permits(HEAP_BYTES, undelivered.isFull()));
         int before = pace.rows();
         pace.ran(startNanos, rows, output, !committer.hasRoom());
         if (pace.rows() != before) {
@@ -548,6 +566,19 @@ public final class EpochLoop implements AutoCloseable {
         feeds.stop();
     }
 
+    /** Ends the running epoch with an {@link EpochCanceledException}. From any thread. */
+    public void cancel() {
+        dataflow.watch().cancel();
+    }
+
+    /** A sentence about a long epoch, load or recovery; null if there is none. From any thread. */
+    public @Nullable String activity() {
+        return Stream.of(largeSteps.describe(), dataflow.watch().describe())
+                .filter(Objects::nonNull)
+                .reduce((first, second) -> first + " " + second)
+                .orElse(null);
+    }
+
     /** Where it has gone on after a restart; null if it has begun anew. */
     public @Nullable Resumed resumed() {
         return resumed;
@@ -590,7 +621,7 @@ public final class EpochLoop implements AutoCloseable {
     }
 
     public PipelineCounters counters() {
-        return counters.read(isCatchingUp());
+        return counters.read(dataflow.watch(), isCatchingUp());
     }
 
     public Map<SplitName, SplitBacklog> backlogs() {
@@ -637,7 +668,7 @@ public final class EpochLoop implements AutoCloseable {
         committer.interrupt();
         cuts.close(last == Phase.FINISHED);
         List<Runnable> steps = new ArrayList<>();
-        steps.add(dataflow::close);
+        steps.addAll(List.of(largeSteps::end, readAhead::close, undelivered::close, dataflow::close));
         readers.all().forEach(reading -> steps.add(reading.reader()::close));
         graph.sinks().forEach(sink -> steps.add(sink.sink()::close));
         if (lasting != null) {

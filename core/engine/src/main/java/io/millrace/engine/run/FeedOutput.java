@@ -43,7 +43,7 @@ class FeedOutput implements SplitOutput {
             }
             own.addAll(positions.keySet());
             positions.forEach((split, position) -> {
-                if (feed.queues.putIfAbsent(split, new SplitQueue(position)) == null) {
+                if (feed.queues.putIfAbsent(split, new SplitQueue(position, feed.memory)) == null) {
                     feed.opened.put(split, position);
                 }
             });
@@ -160,7 +160,7 @@ class FeedOutput implements SplitOutput {
             SourceFeed feed = feeds.feed(source);
             boolean isAnyShort = feed.isAnyShort();
             feed.queues.forEach((split, queue) -> {
-                boolean isAhead = (isAnyShort || (needed != null && !needed.equals(split))) && SourceFeed.isFull(queue);
+                boolean isAhead = (isAnyShort || (needed != null && !needed.equals(split))) && feed.isFull(queue);
                 if ((queue.isHeldBack() || isAhead) && !feed.isShort(split)) {
                     names.add(split);
                 }

@@ -75,6 +75,7 @@ final class Instance implements OperatorContext, Output {
     private @Nullable Instance currentSender;
     private final boolean rejects;
     private final MemoryShare memory;
+    private final EpochWatch watch;
     private final StateMemory.Share share;
     private long rowsOutBeforeEpoch;
     private final Rejections rejections;
@@ -127,6 +128,7 @@ final class Instance implements OperatorContext, Output {
             boolean rejects,
             LeftOutRows leftOut,
             MemoryShare memory,
+            EpochWatch watch,
             StateMemory.Share share,
             BooleanSupplier keepsAnswers) {
         this.node = node;
@@ -138,6 +140,7 @@ final class Instance implements OperatorContext, Output {
         this.leftOut = leftOut;
         this.rejections = new Rejections(leftOut);
         this.memory = memory;
+        this.watch = watch;
         this.share = share;
         this.keepsAnswers = keepsAnswers;
         this.inputWatermarks = new long[operator.followsInputWatermarks() ? inputCount(node) : 0];
@@ -277,7 +280,7 @@ final class Instance implements OperatorContext, Output {
                 nextTimerMillis = operator.nextTimerMillis();
             }
             isActive = false;
-        } catch (MillraceException | MemoryFullException e) {
+        } catch (MillraceException | MemoryFullException | EpochCanceledException e) {
             throw e;
         } catch (OutOfMemoryError e) {
             throw new MemoryFullException(e);
@@ -380,6 +383,7 @@ final class Instance implements OperatorContext, Output {
         }
         isActive = true;
         rowsIn += batch.size();
+        watch.took(node.index(), batch.size());
         current = batch;
         currentSender = sender;
         operator.process(input, batch, this);
@@ -391,6 +395,12 @@ final class Instance implements OperatorContext, Output {
         current = null;
         currentSender = null;
         share.afterBatch(batch.size());
+        checkCanceled();
+    }
+
+    @Override
+    public void checkCanceled() {
+        watch.check(node.index());
     }
 
     @Override
@@ -464,6 +474,7 @@ final class Instance implements OperatorContext, Output {
             throw new MemoryFullException();
         }
         rowsOut += batch.size();
+        watch.emitted(node.index(), batch.size());
         for (Outgoing receiver : outgoing) {
             if (receiver instanceof Outgoing.Direct direct) {
                 direct.receiver().process(direct.input(), batch, this);

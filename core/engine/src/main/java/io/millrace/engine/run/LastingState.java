@@ -486,7 +486,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                 captureMillis = nowMillis - beganMillis;
             }
             takeSome();
-            boolean canContinue = capture != null && keeper.queuedBytes() < MAX_QUEUED_BYTES;
+            boolean canContinue = capture != null && keeper.hasRoom(MAX_QUEUED_BYTES);
             nextSnapshotMillis = canContinue ? nowMillis : nowMillis + LOOK_MILLIS;
             snapshot.paused(settings.nanoTime().getAsLong() - beganNanos);
             if (capture == null && snapshot.canCount(lastCapturedEpoch)) {
@@ -527,7 +527,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         long beganNanos = settings.nanoTime().getAsLong();
         while (capture != null
                 && snapshot != null
-                && keeper.queuedBytes() < MAX_QUEUED_BYTES
+                && keeper.hasRoom(MAX_QUEUED_BYTES)
                 && settings.nanoTime().getAsLong() - beganNanos < PAUSE_NANOS) {
             StateOutput part = capture.next(dataflow.epoch());
             if (part == null) {

@@ -62,7 +62,7 @@ final class LoopCounters {
         return nodes;
     }
 
-    PipelineCounters read(boolean isCatchingUp) {
+    PipelineCounters read(EpochWatch watch, boolean isCatchingUp) {
         Map<Integer, Map<String, Long>> lag = new TreeMap<>();
         for (GraphNode.SourceNode source : graph.sources()) {
             Map<String, Long> ofSource = new HashMap<>(source.source().lag());
@@ -79,7 +79,7 @@ final class LoopCounters {
                 committer.epochsCommitted(),
                 isCatchingUp,
                 committer.isDelivering(),
-                nodes,
+                nodes.stream().map(watch::current).toList(),
                 splits,
                 lag,
                 committer.latencies().recent());

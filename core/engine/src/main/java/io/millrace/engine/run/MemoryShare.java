@@ -22,6 +22,9 @@ import javax.management.NotificationListener;
  * readers. A pipeline that holds little never ends. While there is a {@linkplain ShadowMemory shadow run}, that ends and no other.
  */
 final class MemoryShare implements AutoCloseable {
+    static final String FEWER_ROWS =
+            "Check the query for a join whose condition matches many rows on both sides, and for a window or an UNNEST that repeats each row many times.";
+
     /** Of the old generation after a collection. */
     private static final double FULL = 0.92;
 
@@ -145,7 +148,13 @@ final class MemoryShare implements AutoCloseable {
                 .max(Comparator.comparingLong(
                         node -> node.rowsOut() - before.get(node.index()).rowsOut()))
                 .orElseThrow();
-        String what = holder.stateBytes() > heap / 4
+        boolean isState = holder.stateBytes() > heap / 4;
+        NodeCounters earlier = before.get(maker.index());
+        boolean multiplies = maker.rowsOut() - earlier.rowsOut() > 2 * (maker.rowsIn() - earlier.rowsIn());
+        String advice = isState || (!multiplies && holder.stateBytes() > heap / HEAP_DIVISOR)
+                ? "`millrace explain` shows which state must stay in memory. Limit it with a window, an interval join or SET 'table.exec.state.ttl'."
+                : multiplies ? FEWER_ROWS : "`millrace status` shows what holds the memory.";
+        String what = isState
                 ? String.format(
                         Locale.ROOT,
                         "the state of %s takes %,d MB for %,d rows",
@@ -160,8 +169,7 @@ final class MemoryShare implements AutoCloseable {
         return new MillraceException(
                 ErrorCode.EXHAUSTED,
                 String.format(Locale.ROOT, "The memory of %,d MB is full: %s", heap >> 20, what),
-                "`millrace explain` shows which state must stay in memory. Limit the state (SET 'table.exec.state.ttl', a window, an interval"
-                        + " join), check for a join without an equality condition, or add memory: MILLRACE_JAVA_OPTIONS=-Xmx16g.",
+                advice + " Or add memory: MILLRACE_JAVA_OPTIONS=-Xmx16g.",
                 null);
     }
 

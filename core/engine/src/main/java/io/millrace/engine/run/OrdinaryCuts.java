@@ -19,6 +19,7 @@ final class OrdinaryCuts {
     private final SourcePacing pacing;
     private final PipelineSettings settings;
     private final DatabaseSources databases;
+    private final LargeSteps largeSteps;
 
     /** Null for a pipeline that runs alone, and until it has joined. */
     private volatile @Nullable AlignedCuts aligned;
@@ -38,7 +39,9 @@ final class OrdinaryCuts {
             SourceFeeds feeds,
             EpochPace pace,
             SourcePacing pacing,
+            LargeSteps largeSteps,
             PipelineSettings settings) {
+        this.largeSteps = largeSteps;
         this.pacing = pacing;
         this.name = name;
         this.graph = graph;
@@ -62,7 +65,7 @@ final class OrdinaryCuts {
         if ((settings.alignment() != null || !databases.isEmpty()) && aligned == null) {
             Alignment place =
                     Objects.requireNonNullElseGet(settings.alignment(), () -> Alignment.alone(name, settings.clock()));
-            aligned = new AlignedCuts(place, graph, feeds, databases, settings);
+            aligned = new AlignedCuts(place, graph, feeds, databases, largeSteps, settings);
         }
     }
 

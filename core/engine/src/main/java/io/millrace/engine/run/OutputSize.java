@@ -4,7 +4,7 @@ import io.millrace.data.Limits;
 import io.millrace.dataflow.StagedOutput;
 import java.util.List;
 
-/** What an epoch has staged for its sinks. That is on the heap beside the memory budget, so large outputs make epochs fewer and smaller. */
+/** What an epoch has staged for its sinks. That is on the heap, so large outputs make epochs fewer and smaller. */
 record OutputSize(long rows, long bytes) {
     /** The collector would copy more rows than this for each permit, and move them to the old generation. */
     private static final int ROWS_PER_PERMIT = 8_192;
@@ -15,6 +15,7 @@ record OutputSize(long rows, long bytes) {
     private static final int EPOCH_DIVISOR = 64;
 
     private static final int ESTIMATED_ROW_BYTES = 100;
+    private static final int SMALL_BYTES = 1 << 16;
 
     static OutputSize of(List<Dataflow.Staged> staged) {
         long rows = 0;
@@ -28,8 +29,11 @@ record OutputSize(long rows, long bytes) {
         return new OutputSize(rows, bytes);
     }
 
-    /** For how many of the {@link Limits#COMMITS_IN_FLIGHT} epochs it counts. */
-    long permits(long heapBytes) {
+    /** For how many of the {@link Limits#COMMITS_IN_FLIGHT} epochs it counts; for all, while the pipelines together hold too much output. */
+    long permits(long heapBytes, boolean isPoolFull) {
+        if (isPoolFull && bytes > SMALL_BYTES) {
+            return Limits.COMMITS_IN_FLIGHT;
+        }
         long bytesPerPermit = heapBytes / IN_FLIGHT_DIVISOR / Limits.COMMITS_IN_FLIGHT;
         return 1 + Math.max(rows / ROWS_PER_PERMIT, bytes / bytesPerPermit);
     }

@@ -145,7 +145,7 @@ public final class SliceInput implements AutoCloseable {
 
     /** Takes the input of the next epoch, unless it has to wait for it. */
     public Outcome take(Cut cut) {
-        SourceFeeds.Toward step = feeds.takeToward(cut, Limits.EPOCH_ROWS, this::logId);
+        SourceFeeds.Toward step = feeds.takeToward(cut, Limits.EPOCH_ROWS, Limits.EPOCH_ROWS, this::logId);
         if (step == null) {
             return Outcome.WAITING;
         }

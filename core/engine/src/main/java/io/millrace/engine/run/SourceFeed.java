@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
 import io.millrace.data.Limits;
+import io.millrace.spill.MemoryPool;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +43,12 @@ final class SourceFeed {
 
     /** The rows that the next epoch may take. The queues grow to hold them. */
     int epochRows;
+
+    final MemoryPool.Lease memory;
+
+    SourceFeed(MemoryPool.Lease memory) {
+        this.memory = memory;
+    }
 
     Map<String, Long> queuedRows() {
         Map<String, Long> rows = new HashMap<>();
@@ -150,12 +157,18 @@ final class SourceFeed {
                 bytes += queue.bytes();
             }
         }
-        return isFull(rows, bytes)
-                && (rows >= epochRows || bytes >= Math.min(MAX_ENLARGED_BYTES, Limits.SOURCE_QUEUE_BYTES));
+        return exceedsPool(bytes)
+                || (isFull(rows, bytes)
+                        && (rows >= epochRows || bytes >= Math.min(MAX_ENLARGED_BYTES, Limits.SOURCE_QUEUE_BYTES)));
     }
 
-    static boolean isFull(SplitQueue queue) {
-        return isFull(queue.rows(), queue.bytes());
+    boolean isFull(SplitQueue queue) {
+        return exceedsPool(queue.bytes()) || isFull(queue.rows(), queue.bytes());
+    }
+
+    /** One batch is always allowed. */
+    private boolean exceedsPool(long bytes) {
+        return bytes >= Limits.BATCH_BYTES && memory.isFull();
     }
 
     private static boolean isFull(long rows, long bytes) {

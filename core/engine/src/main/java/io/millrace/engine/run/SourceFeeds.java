@@ -7,6 +7,7 @@ import io.millrace.engine.epoch.EpochCut;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.recovery.Transition;
+import io.millrace.spill.MemoryPool;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ final class SourceFeeds {
     volatile @Nullable RecordedEpochs recorded;
     private volatile @Nullable Throwable failure;
     private volatile boolean isStopping;
+    private final MemoryPool.Lease memory;
     private final CutInput cutInput = new CutInput(feeds);
     volatile boolean keepsRowPositions;
     volatile List<Transition.Skip> skips = List.of();
@@ -55,6 +58,16 @@ final class SourceFeeds {
 
     /** What is there of that epoch. */
     private List<TakenBatch> again = new ArrayList<>();
+
+    /** With a limit for each source only. */
+    SourceFeeds() {
+        this(new MemoryPool(Long.MAX_VALUE).lease());
+    }
+
+    /** @param memory counts what is queued; the caller closes it */
+    SourceFeeds(MemoryPool.Lease memory) {
+        this.memory = memory;
+    }
 
     /** Epochs that will be taken first, as they were; said before a reader starts. */
     void expect(RecordedEpochs epochs) {
@@ -95,7 +108,7 @@ final class SourceFeeds {
     void addReader(int source) {
         lock.lock();
         try {
-            SourceFeed feed = feeds.computeIfAbsent(source, key -> new SourceFeed());
+            SourceFeed feed = feeds.computeIfAbsent(source, key -> new SourceFeed(memory));
             feed.readersRunning++;
             feed.readersSilent++;
         } finally {
@@ -107,7 +120,7 @@ final class SourceFeeds {
     void addSource(int source) {
         lock.lock();
         try {
-            feeds.computeIfAbsent(source, key -> new SourceFeed());
+            feeds.computeIfAbsent(source, key -> new SourceFeed(memory));
         } finally {
             lock.unlock();
         }
@@ -187,7 +200,7 @@ final class SourceFeeds {
 
     /** The rows that are read and that no epoch has taken yet, by split. */
     Map<String, Long> queuedRows(int source) {
-        return locked(() -> feeds.getOrDefault(source, new SourceFeed()).queuedRows());
+        return locked(() -> feeds.getOrDefault(source, new SourceFeed(memory)).queuedRows());
     }
 
     /** How far epochs have taken each split of a source. */
@@ -355,9 +368,13 @@ final class SourceFeeds {
     /** What an epoch takes toward a cut, and whether that is all of it. */
     record Toward(Taken taken, boolean isComplete, CutInput.Ahead after) {}
 
-    /** Null while the readers have yet to reach the cut, and have room to do so. */
+    /**
+     * Null while the readers have yet to reach the cut, and have room to do so.
+     *
+     * @param partRows how many rows an epoch takes of a cut that does not fit into memory
+     */
     @Nullable
-    Toward takeToward(Cut cut, int maxRows, Function<SplitName, @Nullable String> logIds) {
+    Toward takeToward(Cut cut, int maxRows, int partRows, Function<SplitName, @Nullable String> logIds) {
         lock.lock();
         try {
             boolean isComplete = cutInput.want(cut);
@@ -365,13 +382,26 @@ final class SourceFeeds {
                 signalRoom();
                 return null;
             }
-            Taken taken = taken(isComplete ? cutInput.takeAll(cut, maxRows) : cutInput.takePart(cut, maxRows));
+            Taken taken = taken(isComplete ? cutInput.takeAll(cut, maxRows) : cutInput.takePart(cut, partRows));
             if (isComplete) {
                 cutInput.wantNothing();
             }
             CutInput.Ahead after = cutInput.ahead(0, logIds);
             hasChanged |= !isComplete || !cut.isNewest() || after.hasNews() || !cutInput.isEmpty();
             return new Toward(taken, isComplete, after);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    CutInput.Rest rest(Cut cut) {
+        return locked(() -> cutInput.rest(cut));
+    }
+
+    void changeInput(Consumer<CutInput> change) {
+        lock.lock();
+        try {
+            change.accept(cutInput);
         } finally {
             lock.unlock();
         }

@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
 import io.millrace.dataflow.SourceBatch;
+import io.millrace.spill.MemoryPool;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The batches of one split that have been read ahead of the epochs. */
 final class SplitQueue {
     private final ArrayDeque<Queued> batches = new ArrayDeque<>();
+    private final MemoryPool.Lease memory;
     private long position;
     private long rows;
     private long bytes;
@@ -22,7 +24,8 @@ final class SplitQueue {
         }
     }
 
-    SplitQueue(long position) {
+    SplitQueue(long position, MemoryPool.Lease memory) {
+        this.memory = memory;
         this.position = position;
     }
 
@@ -109,6 +112,7 @@ final class SplitQueue {
         batches.add(queued);
         rows += queued.batch().rowCount();
         bytes += queued.bytes();
+        memory.add(queued.bytes());
         letters += queued.batch().deadLetters().size();
     }
 
@@ -116,6 +120,7 @@ final class SplitQueue {
         Queued next = batches.remove();
         rows -= next.batch().rowCount();
         bytes -= next.bytes();
+        memory.add(-next.bytes());
         letters -= next.batch().deadLetters().size();
         position = next.batch().to();
         return next.batch();
@@ -141,6 +146,7 @@ final class SplitQueue {
             SourceBatch rest = batch.slice(limit, batch.to());
             if (isExact || rest.hasEvents()) {
                 batches.clear();
+                memory.add(-bytes);
                 rows = 0;
                 bytes = 0;
                 letters = 0;

@@ -37,8 +37,8 @@ final class StateMemory implements AutoCloseable {
 
     private static final int MIN_EVICTED_DIVISOR = 256;
 
-    /** The rows that wait within an epoch may take this fraction of the budget, in addition to it. */
-    private static final int WAITING_ROWS_DIVISOR = 8;
+    /** The part of a pipeline that holds the input of a large step, and the rows that its epoch has spilled. */
+    private static final String IN_FLIGHT = "rows in flight";
 
     /** An instance may always hold this much, so a small one never fails because of a large one. */
     private static final long MIN_PINNED_BYTES = 16L << 20;
@@ -48,7 +48,10 @@ final class StateMemory implements AutoCloseable {
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private final RowCaches rowCaches = new RowCaches();
     private MemoryBudget budget = MemoryBudget.ofProcess();
-    private final BatchStore batches = new BatchStore(folder, () -> budget.limitBytes() / WAITING_ROWS_DIVISOR);
+    private final BatchStore batches = new BatchStore(folder, budget.waitingRows());
+    private MemoryBudget.@Nullable Account inFlight;
+    private long inputBytes;
+    private volatile boolean isLoading;
     private volatile boolean isPressed;
     private volatile Runnable onPressure = () -> {};
 
@@ -67,6 +70,32 @@ final class StateMemory implements AutoCloseable {
     /** Called before the first epoch. */
     void use(MemoryBudget newBudget) {
         budget = newBudget;
+        batches.use(newBudget.waitingRows());
+    }
+
+    /** A large step holds so much input, for which state has to make room; 0 when it is over. Between epochs. */
+    void holdInput(long bytes) {
+        inputBytes = bytes;
+        if (isLoading != (bytes > 0)) {
+            isLoading = bytes > 0;
+            nodes.values().forEach(Node::updateWeight);
+        }
+        reportInFlight();
+    }
+
+    /** From any thread of an epoch, or between epochs. */
+    synchronized void reportInFlight() {
+        long diskBytes = batches.diskBytes();
+        if (inputBytes > 0 || diskBytes > 0) {
+            if (inFlight == null) {
+                inFlight =
+                        budget.open(new MemoryBudget.Owner(MemoryBudget.Kind.PIPELINE, pipeline, IN_FLIGHT), () -> {});
+            }
+            inFlight.report(inputBytes, inputBytes, diskBytes);
+        } else if (inFlight != null) {
+            inFlight.close();
+            inFlight = null;
+        }
     }
 
     /** @param wake has {@link #relieve} called soon; from any thread */
@@ -136,7 +165,8 @@ final class StateMemory implements AutoCloseable {
             node.shares.forEach(share -> share.cold.close());
             node.close();
         }
-        batches.endEpoch();
+        batches.close();
+        holdInput(0);
         folder.close();
     }
 
@@ -169,9 +199,16 @@ final class StateMemory implements AutoCloseable {
                     isPressed = true;
                     onPressure.run();
                 });
+                updateWeight();
             }
             if (account != null) {
                 account.report(bytes, pinnedBytes, diskBytes);
+            }
+        }
+
+        synchronized void updateWeight() {
+            if (account != null) {
+                account.setLoading(isLoading);
             }
         }
 
@@ -228,7 +265,8 @@ final class StateMemory implements AutoCloseable {
                 return true;
             }
             long ofOthers = budget.usage().stream()
-                    .filter(usage -> !usage.owner().equals(node.owner))
+                    .filter(usage -> !usage.owner().equals(node.owner)
+                            && !usage.owner().part().equals(IN_FLIGHT))
                     .mapToLong(MemoryBudget.Usage::pinnedBytes)
                     .sum();
             return wantedBytes <= (budget.limitBytes() - ofOthers) / 2;

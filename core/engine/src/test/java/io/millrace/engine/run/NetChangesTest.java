@@ -6,6 +6,7 @@ import io.millrace.data.Batch;
 import io.millrace.data.Column;
 import io.millrace.data.IntColumn;
 import io.millrace.engine.graph.GraphNode;
+import io.millrace.spill.MemoryPool;
 import io.millrace.spill.SpillFolder;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,7 @@ class NetChangesTest {
     private static List<String> net(boolean hasUpdateBefore, List<Batch> batches, int maxKeys, long heapBytes) {
         List<String> remaining = new ArrayList<>();
         try (SpillFolder folder = new SpillFolder()) {
-            BatchStore store = new BatchStore(folder, () -> heapBytes);
+            BatchStore store = new BatchStore(folder, new MemoryPool(heapBytes));
             BatchQueue changes = new BatchQueue(store);
             batches.forEach(changes);
             new NetChanges(new GraphNode.SinkRows(TYPE, List.of("f0"), false, hasUpdateBefore))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.millrace.data.Batch;
+import io.millrace.data.BytesColumn;
 import io.millrace.data.Limits;
 import io.millrace.data.LongColumn;
 import io.millrace.dataflow.SourceBatch;
@@ -13,6 +14,7 @@ import io.millrace.engine.align.Member;
 import io.millrace.engine.align.Timeline;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
+import io.millrace.spill.MemoryPool;
 import io.millrace.testkit.Await;
 import java.time.InstantSource;
 import java.util.List;
@@ -54,11 +56,11 @@ class SourceFeedsTest {
         Batch eightMegabytes = Batch.of(1 << 20, new LongColumn(new long[1 << 20], null, 1 << 20));
 
         for (int position = 0; position < 3; position++) {
-            assertThat(feeds.takeToward(cut, 10, split -> null)).isNull();
+            assertThat(feeds.takeToward(cut, 10, 10, split -> null)).isNull();
             reader.emit(SourceBatch.of("table0", position, position + 1, eightMegabytes));
         }
 
-        SourceFeeds.Toward part = feeds.takeToward(cut, 10, split -> null);
+        SourceFeeds.Toward part = feeds.takeToward(cut, 10, 10, split -> null);
         assertThat(part.isComplete()).isFalse();
         assertThat(part.taken().batches()).isNotEmpty();
     }
@@ -78,6 +80,26 @@ class SourceFeedsTest {
         feeds.dropEnded();
 
         assertThat(feeds.positions(0)).containsOnlyKeys("next");
+    }
+
+    @Test
+    void pipelinesReadAheadWithinOnePool() throws Exception {
+        MemoryPool pool = new MemoryPool(3 << 20);
+        SourceFeeds first = new SourceFeeds(pool.lease());
+        SourceFeeds second = new SourceFeeds(pool.lease());
+        Batch twoMegabytes =
+                Batch.of(1, BytesColumn.slices(new byte[2 << 20], new int[] {0}, new int[] {2 << 20}, null, 1));
+        for (SourceFeeds feeds : List.of(first, second)) {
+            feeds.addReader(0);
+            SplitOutput reader = feeds.output(0);
+            reader.open(List.of("a"));
+            reader.emit(SourceBatch.of("a", 0, 1, twoMegabytes));
+        }
+        assertThat(first.feed(0).isFull()).isTrue();
+
+        assertThat(second.take(1).batches()).hasSize(1);
+
+        assertThat(first.feed(0).isFull()).isFalse();
     }
 
     private static SourceFeeds withStepLimit(int bytes) {

@@ -58,12 +58,10 @@ final class ExtremumBag extends ValueBag {
     @Override
     @Nullable
     Object result() {
-        Map<Object, Long> fromBest = isMax ? occurrences.descendingMap() : occurrences;
-        for (Map.Entry<Object, Long> entry : fromBest.entrySet()) {
-            if (entry.getValue() > 0) {
-                return entry.getKey();
-            }
+        Map.Entry<Object, Long> best = isMax ? occurrences.lastEntry() : occurrences.firstEntry();
+        while (best != null && best.getValue() <= 0) { // not descendingMap(), which each group would keep
+            best = isMax ? occurrences.lowerEntry(best.getKey()) : occurrences.higherEntry(best.getKey());
         }
-        return null;
+        return best == null ? null : best.getKey();
     }
 }

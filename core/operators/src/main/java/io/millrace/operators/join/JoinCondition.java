@@ -65,6 +65,7 @@ final class JoinCondition implements AutoCloseable {
 
     /** Finds the candidates that meet the condition; returns how many are in {@link #selected}. */
     int select(Batch candidates, EvaluationContext evaluation) {
+        evaluation.checkCanceled();
         selected = SlotArrays.scratch(selected, candidates.size());
         return filter.select(candidates, selected, evaluation);
     }

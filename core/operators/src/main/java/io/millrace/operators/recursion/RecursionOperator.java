@@ -159,6 +159,7 @@ public final class RecursionOperator implements Operator {
     public void endEpoch(Output output) {
         loop.flush();
         for (var next = unsettled.pollFirstEntry(); next != null; next = unsettled.pollFirstEntry()) {
+            Objects.requireNonNull(context, "the operator was not opened").checkCanceled();
             settle(next.getKey(), next.getValue().build().toArray());
         }
         Copies deletions = new Copies(Batch.DELETE, output);

@@ -251,7 +251,7 @@ final class NativeRun implements RunningPipeline {
         }
         StateKeeper keeper = pipeline.keeper();
         return keeper == null || keeper.snapshotFailure() == null
-                ? null
+                ? pipeline.activity()
                 : "Its state could not be written; the previous snapshot remains valid: " + keeper.snapshotFailure();
     }
 

@@ -1,0 +1,137 @@
+package io.millrace.engine.run;
+
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Lets only a few large steps of a process run at a time: first loads, large transactions, and their replays. A pipeline reserves the memory for a
+ * step's input before it reads it, and keeps the reservation until the step is complete. Thread-safe.
+ *
+ * <p>A step asks only when all its input exists, so it never needs a pipeline that waits here. One that stands still for another reason, such as a
+ * sink that is down or an endless epoch, stops counting after a while.
+ */
+@NullMarked
+final class StepAdmission {
+    /** A step with more input is divided among epochs. */
+    static final long MAX_STEP_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+    /** A step with no more input needs no reservation. */
+    static final long SMALL_STEP_BYTES = 4L << 20;
+
+    static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Beside two steps of the largest size, a smaller one still fits. */
+    static final StepAdmission OF_PROCESS =
+            new StepAdmission(MAX_STEP_BYTES * 5 / 2, Runtime.getRuntime().availableProcessors() + 1, System::nanoTime);
+
+    private final long limitBytes;
+    private final int maxSteps;
+    private final LongSupplier clockNanos;
+
+    /** In the order in which they have asked. */
+    private final Set<Ticket> tickets = new LinkedHashSet<>();
+
+    StepAdmission(long limitBytes, int maxSteps, LongSupplier clockNanos) {
+        this.limitBytes = limitBytes;
+        this.maxSteps = maxSteps;
+        this.clockNanos = clockNanos;
+    }
+
+    /** @param onHeld is told how much input the pipeline holds, on the thread that uses the ticket */
+    Ticket ticket(String pipeline, LongConsumer onHeld) {
+        return new Ticket(pipeline, onHeld);
+    }
+
+    /** Earlier tickets that fit go first. One that does not fit can be overtaken by a smaller one. */
+    private synchronized boolean admit(Ticket asking, long wantedBytes) {
+        long now = clockNanos.getAsLong();
+        tickets.add(asking);
+        asking.reservedBytes = Math.max(asking.isAdmitted ? asking.reservedBytes : 0, wantedBytes);
+        if (asking.isAdmitted) {
+            return true;
+        }
+        asking.activeNanos = now;
+        long bytes = 0;
+        int steps = 0;
+        for (Ticket each : tickets.stream()
+                .filter(ticket -> now - ticket.activeNanos < STANDSTILL_NANOS)
+                .sorted(Comparator.comparing(ticket -> !ticket.isAdmitted))
+                .toList()) {
+            if (each.isAdmitted || steps == 0 || (steps < maxSteps && bytes + each.reservedBytes <= limitBytes)) {
+                bytes += each.reservedBytes;
+                steps++;
+                asking.isAdmitted |= each.equals(asking);
+            }
+        }
+        return asking.isAdmitted;
+    }
+
+    private synchronized void remove(Ticket ticket) {
+        tickets.remove(ticket);
+        ticket.isAdmitted = false;
+    }
+
+    private synchronized List<String> aheadOf(Ticket ticket) {
+        return ticket.isAdmitted || !tickets.contains(ticket)
+                ? List.of()
+                : tickets.stream()
+                        .filter(each -> each.isAdmitted)
+                        .map(each -> each.pipeline)
+                        .toList();
+    }
+
+    /** The place of one pipeline, for one step after the other. Used by its epoch loop's thread, except for {@link #waitingFor}. */
+    final class Ticket {
+        private final String pipeline;
+        private final LongConsumer onHeld;
+        private boolean hasAsked;
+        private volatile long activeNanos;
+
+        // Guarded by the admission.
+        private long reservedBytes;
+        private boolean isAdmitted;
+
+        private Ticket(String pipeline, LongConsumer onHeld) {
+            this.pipeline = pipeline;
+            this.onHeld = onHeld;
+        }
+
+        /** Whether the step may read so much. If not, the pipeline asks again soon. */
+        boolean tryReserve(long bytes) {
+            if (bytes <= SMALL_STEP_BYTES && !hasAsked) {
+                return true;
+            }
+            hasAsked = true;
+            if (!admit(this, bytes)) {
+                return false;
+            }
+            onHeld.accept(Math.max(1, bytes));
+            return true;
+        }
+
+        /** An epoch takes a part of the step. */
+        void advance() {
+            activeNanos = clockNanos.getAsLong();
+        }
+
+        /** The step is over. */
+        void release() {
+            if (hasAsked) {
+                hasAsked = false;
+                remove(this);
+                onHeld.accept(0);
+            }
+        }
+
+        /** The pipelines whose steps keep this one from starting. */
+        List<String> waitingFor() {
+            return aheadOf(this);
+        }
+    }
+}
