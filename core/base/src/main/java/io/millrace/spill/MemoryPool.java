@@ -18,7 +18,7 @@ public final class MemoryPool {
     /** Events that one reader of a topic has decoded, and keeps for the others. */
     public static final MemoryPool SHARED_EVENTS = new MemoryPool(HEAP_BYTES / 64);
 
-    /** The output of epochs that waits for sinks. */
+    /** The output and the input of epochs that wait for sinks. */
     public static final MemoryPool OUTPUT = new MemoryPool(HEAP_BYTES / 16);
 
     /** Copies of state that wait for the disk. */

@@ -116,7 +116,14 @@ public final class RecordBatches {
      * @throws KafkaException if the first batch is damaged
      */
     public static Result read(TopicPartition partition, LocalLog.Slice slice, long fromOffset, Collector events) {
-        return new RecordBatches(partition, slice, fromOffset, events).read();
+        return read(partition, slice, fromOffset, MAX_DECOMPRESSED_BYTES, events);
+    }
+
+    /** @param enoughBytes no further batch is read once so much has been decompressed */
+    public static Result read(
+            TopicPartition partition, LocalLog.Slice slice, long fromOffset, int enoughBytes, Collector events) {
+        return new RecordBatches(partition, slice, fromOffset, events)
+                .read(Math.min(enoughBytes, MAX_DECOMPRESSED_BYTES));
     }
 
     /** How many events to make room for. It trusts the headers of the batches only up to one event for each byte. */
@@ -157,10 +164,12 @@ public final class RecordBatches {
         return Math.max(HEADER_BYTES, LEADER_EPOCH + batches.getInt(start + LENGTH));
     }
 
-    private Result read() {
+    private Result read(int enoughBytes) {
         long fromOffset = nextOffset;
         int start = 0;
-        while (start < slice.limit() && decompressedBytes < MAX_DECOMPRESSED_BYTES) {
+        while (start < slice.limit()
+                && (decompressedBytes < enoughBytes
+                        || (nextOffset == fromOffset && decompressedBytes < MAX_DECOMPRESSED_BYTES))) {
             int eventsBefore = events.size();
             long offsetBefore = nextOffset;
             try {

@@ -238,7 +238,7 @@ final class LogFetcher implements PolledFetcher {
             }
             LocalLog.Slice slice = opened.read(each.position, READ_BYTES);
             Events.Builder events = new Events.Builder(each.name, slice);
-            RecordBatches.Result result = RecordBatches.read(each.name, slice, each.position, events);
+            RecordBatches.Result result = RecordBatches.read(each.name, slice, each.position, POLL_BYTES, events);
             if (result.nextOffset() > each.position) {
                 read.put(each.name, new Fetched(events.build(), result.nextOffset()));
                 bytes += result.bytes();

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the input of a {@link Cut} from the queues of a pipeline's sources. Used under the lock of {@link SourceFeeds}. */
 final class CutInput {
-    /** For a split of which nothing has been read yet. */
-    static final int ESTIMATED_ROW_BYTES = 128;
 
     private static final long MIN_SPLIT_BYTES = 4L << 20;
     private static final long MAX_FIRST_LOAD_BYTES = 32L << 20;
@@ -138,9 +136,9 @@ final class CutInput {
             if (limit != null && limit == Long.MAX_VALUE) {
                 bytes += queue.bytes() > MIN_SPLIT_BYTES ? maxStepBytes : queue.bytes();
             } else if (limit != null && limit > queue.position()) {
-                long read = queue.end() - queue.position();
+
                 positions += limit - queue.position();
-                bytes += (limit - queue.position()) * (read > 0 ? (double) queue.bytes() / read : ESTIMATED_ROW_BYTES);
+                bytes += queue.estimatedBytes(limit - queue.position());
             }
         }
         return new Rest(positions, Math.min(maxStepBytes, (long) bytes));

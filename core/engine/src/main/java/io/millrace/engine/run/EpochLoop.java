@@ -3,6 +3,7 @@ package io.millrace.engine.run;
 import io.millrace.base.Job;
 import io.millrace.base.Scheduler;
 import io.millrace.data.ErrorCode;
+import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.engine.align.Cut;
@@ -297,6 +298,7 @@ public final class EpochLoop implements AutoCloseable {
             recorded.remove();
             runEpoch(again, batches, null, List.of());
         }
+        dataflow.stateMemory().relieve();
         return Phase.REPLAYING;
     }
 
@@ -481,15 +483,20 @@ public final class EpochLoop implements AutoCloseable {
         List<Dataflow.SinkTime> times = dataflow.sinkTimes();
         Runnable publish = cuts.onCommit(cut, epoch, times);
         OutputSize output = OutputSize.of(staged);
-        undelivered.add(output.bytes());
+        // The input stays until the delivery too, for its dead letters.
+        long heldBytes = output.bytes()
+                + batches.stream().mapToLong(each -> each.batch().sizeBytes()).sum();
+        undelivered.add(heldBytes);
         Runnable onArrival = () -> {
-            undelivered.add(-output.bytes());
+            undelivered.add(-heldBytes);
             onDelivery.run();
             publish.run();
         };
         committer.deliver(
                 new Committer.Delivery(ran, staged, times, batches, dataflow.takeRejected(), onArrival),
-                output.permits(HEAP_BYTES, undelivered.isFull()));
+                undelivered.isFull() && undelivered.bytes() > Limits.BATCH_BYTES
+                        ? Limits.COMMITS_IN_FLIGHT
+                        : output.permits(HEAP_BYTES));
         int before = pace.rows();
         pace.ran(startNanos, rows, output, !committer.hasRoom());
         if (pace.rows() != before) {

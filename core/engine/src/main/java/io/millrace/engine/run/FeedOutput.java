@@ -84,7 +84,7 @@ class FeedOutput implements SplitOutput {
                 if (queue == null) {
                     throw new IllegalStateException("split " + split + " is not open");
                 }
-                while (waitsForRoom() && feed.isFullFor(split, queue) && awaitedFromHere() == null) {
+                while (waitsForRoom() && feed.isFullFor(split, queue) && !isAwaitedMissing()) {
                     feeds.signalLocked(); // for what of this is queued already
                     feeds.room.await();
                 }
@@ -106,7 +106,7 @@ class FeedOutput implements SplitOutput {
     final boolean isWithinBounds() {
         SourceFeed feed = feeds.feed(source);
         boolean isFull = feed.isAnyShort() ? own.stream().anyMatch(feed::overflows) : feed.isFull();
-        if (!isFull || awaitedFromHere() != null) {
+        if (!isFull || isAwaitedMissing()) {
             return true;
         }
         if (backlog.end()) {
@@ -128,6 +128,13 @@ class FeedOutput implements SplitOutput {
     private @Nullable String awaitedFromHere() {
         SplitName split = feeds.awaited;
         return split != null && split.source() == source && own.contains(split.split()) ? split.split() : null;
+    }
+
+    /** The loop may look much later than the batch arrives, and the usual bounds apply meanwhile. Under the lock. */
+    private boolean isAwaitedMissing() {
+        String split = awaitedFromHere();
+        SplitQueue queue = split == null ? null : feeds.feed(source).queues.get(split);
+        return split != null && (queue == null || queue.isEmpty());
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.millrace.engine.run;
 
-import io.millrace.data.Limits;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.epoch.EpochRecord;
 import java.util.List;
@@ -51,13 +50,11 @@ final class LargeSteps {
         return true;
     }
 
-    /** Whether the first of these epochs may be read again. Its record has no sizes, so they are estimated from its batches. */
+    /** Whether the first of these epochs may be read again.  */
     boolean admitsReplay(Queue<EpochRecord> epochs) {
-        long rows = epochs.element().ranges().stream()
-                .mapToLong(range -> Math.min(Limits.BATCH_ROWS, range.to() - range.from()))
-                .sum();
+
         update("Recovering", "epochs", epochs.size());
-        return ticket.tryReserve(Math.min(StepAdmission.MAX_STEP_BYTES, rows * CutInput.ESTIMATED_ROW_BYTES));
+        return ticket.tryReserve(Math.min(StepAdmission.MAX_STEP_BYTES, feeds.bytesToTakeAgain(epochs.element())));
     }
 
     private void update(String activity, String unit, long left) {

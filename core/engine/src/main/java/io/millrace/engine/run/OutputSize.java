@@ -15,7 +15,6 @@ record OutputSize(long rows, long bytes) {
     private static final int EPOCH_DIVISOR = 64;
 
     private static final int ESTIMATED_ROW_BYTES = 100;
-    private static final int SMALL_BYTES = 1 << 16;
 
     static OutputSize of(List<Dataflow.Staged> staged) {
         long rows = 0;
@@ -29,11 +28,8 @@ record OutputSize(long rows, long bytes) {
         return new OutputSize(rows, bytes);
     }
 
-    /** For how many of the {@link Limits#COMMITS_IN_FLIGHT} epochs it counts; for all, while the pipelines together hold too much output. */
-    long permits(long heapBytes, boolean isPoolFull) {
-        if (isPoolFull && bytes > SMALL_BYTES) {
-            return Limits.COMMITS_IN_FLIGHT;
-        }
+    /** For how many of the {@link Limits#COMMITS_IN_FLIGHT} epochs it counts. */
+    long permits(long heapBytes) {
         long bytesPerPermit = heapBytes / IN_FLIGHT_DIVISOR / Limits.COMMITS_IN_FLIGHT;
         return 1 + Math.max(rows / ROWS_PER_PERMIT, bytes / bytesPerPermit);
     }

@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.data.Limits;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SplitOutput;
 import io.millrace.engine.align.Cut;
@@ -563,6 +564,21 @@ final class SourceFeeds {
             signalRoom();
             lock.unlock();
         }
+    }
+
+    /** About how much {@link #takeAgain} will hold, judging by the batches that have been read. */
+    long bytesToTakeAgain(EpochRecord epoch) {
+        return locked(() -> {
+            long bytes = 0;
+            for (EpochRecord.Range range : epoch.ranges()) {
+                SplitQueue queue =
+                        feed(range.split().source()).queues.get(range.split().split());
+                bytes += queue == null
+                        ? 0
+                        : queue.estimatedBytes(Math.min(Limits.BATCH_ROWS, range.to() - range.from()));
+            }
+            return bytes;
+        });
     }
 
     private boolean isThere(SplitName split) {

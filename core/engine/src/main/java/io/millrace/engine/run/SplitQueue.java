@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The batches of one split that have been read ahead of the epochs. */
 final class SplitQueue {
+    private static final int ASSUMED_ROW_BYTES = 128;
+    private static final double SAMPLE_DECAY = 0.9;
+
     private final ArrayDeque<Queued> batches = new ArrayDeque<>();
     private final MemoryPool.Lease memory;
     private long position;
@@ -16,6 +19,8 @@ final class SplitQueue {
     private long bytes;
     private long letters;
     private boolean isHeldBack;
+    private double sampleBytes;
+    private double samplePositions;
 
     /** A batch, the bytes that it was counted with, and when it was read. */
     record Queued(SourceBatch batch, long bytes, long readNanos) {
@@ -108,7 +113,15 @@ final class SplitQueue {
         return false;
     }
 
+    /** The size of so many positions, judging by the batches that it has had lately. */
+    long estimatedBytes(long positions) {
+        return (long) (positions * (samplePositions > 0 ? sampleBytes / samplePositions : ASSUMED_ROW_BYTES));
+    }
+
     void add(Queued queued) {
+        sampleBytes = SAMPLE_DECAY * sampleBytes + queued.bytes();
+        samplePositions = SAMPLE_DECAY * samplePositions
+                + (queued.batch().to() - queued.batch().from());
         batches.add(queued);
         rows += queued.batch().rowCount();
         bytes += queued.bytes();

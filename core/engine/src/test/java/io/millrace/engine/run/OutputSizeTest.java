@@ -21,7 +21,7 @@ class OutputSizeTest {
     void wideRowsThatWaitForASinkTakeATenthOfTheHeapAtMost() {
         for (long width : new long[] {500, 1_000, 20_000, 1_000_000}) {
             int rows = new OutputSize(ROWS, ROWS * width).nextEpochRows(ROWS, ROWS, HEAP);
-            long permits = new OutputSize(rows, rows * width).permits(HEAP, false);
+            long permits = new OutputSize(rows, rows * width).permits(HEAP);
             long epochs = (Limits.COMMITS_IN_FLIGHT + permits - 1) / permits;
             assertThat(epochs * rows * width).as("rows of %d bytes", width).isBetween(HEAP / 32, HEAP / 10);
         }
