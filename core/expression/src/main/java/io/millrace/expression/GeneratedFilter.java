@@ -30,7 +30,9 @@ final class GeneratedFilter implements CompiledFilter {
     private int evaluate(Batch input, int[] selected, EvaluationContext context) {
         code.setContext(context.processingTimeMillis(), context.watermarkMillis(), context.random());
         code.bind(input);
-        return code.select(selected, input.size());
+        int count = code.select(selected, input.size());
+        code.unbind();
+        return count;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.data.Limits;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.align.SplitState;
@@ -19,10 +20,17 @@ import org.jspecify.annotations.Nullable;
 final class CutInput {
 
     private static final long MIN_SPLIT_BYTES = 4L << 20;
-    private static final long MAX_FIRST_LOAD_BYTES = 32L << 20;
+    private static final long MAX_PART_BYTES = 32L << 20;
 
     private final SortedMap<Integer, SourceFeed> feeds;
     private final long usualWholeBytes = Long.getLong("millrace.max-step-bytes", StepAdmission.MAX_STEP_BYTES);
+
+    /** What a divided step or a first load holds at a time. It is more than a small step, so that it needs its turn. */
+    private final long maxPartBytes = Math.min(
+            usualWholeBytes,
+            Math.max(
+                    StepAdmission.SMALL_STEP_BYTES + Limits.BATCH_BYTES,
+                    Math.min(MAX_PART_BYTES, usualWholeBytes / 4)));
 
     /** A step with more input is divided. */
     private long maxWholeBytes = usualWholeBytes;
@@ -120,7 +128,7 @@ final class CutInput {
 
     /** The readers of a first load are told that it is incomplete, so it need not be one epoch.  */
     void setFirstLoad(boolean isFirstLoad) {
-        maxWholeBytes = isFirstLoad ? Math.min(usualWholeBytes, MAX_FIRST_LOAD_BYTES) : usualWholeBytes;
+        maxWholeBytes = isFirstLoad ? maxPartBytes : usualWholeBytes;
         maxStepBytes = maxWholeBytes;
     }
 
@@ -175,7 +183,7 @@ final class CutInput {
 
     /** An epoch's share of what is there up to the cut's limits. */
     List<SourceFeeds.TakenBatch> takePart(Cut cut, int maxRows) {
-        maxStepBytes = Math.min(maxWholeBytes, Math.max(MIN_SPLIT_BYTES, maxWholeBytes / 4));
+        maxStepBytes = maxPartBytes;
         List<Split> splits = splits();
         return take(splits, batchesToTake(splits, split -> split.queue().rowsOf(batchesWithin(cut, split)), maxRows));
     }

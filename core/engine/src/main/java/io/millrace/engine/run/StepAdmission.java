@@ -52,6 +52,7 @@ final class StepAdmission {
     private synchronized boolean admit(Ticket asking, long wantedBytes) {
         long now = clockNanos.getAsLong();
         tickets.add(asking);
+        asking.isAdmitted &= wantedBytes <= 2 * asking.reservedBytes; // the first estimate may have known no row yet
         asking.reservedBytes = Math.max(asking.isAdmitted ? asking.reservedBytes : 0, wantedBytes);
         if (asking.isAdmitted) {
             return true;

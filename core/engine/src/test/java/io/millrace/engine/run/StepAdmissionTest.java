@@ -50,6 +50,14 @@ class StepAdmissionTest {
     }
 
     @Test
+    void aStepThatTurnsOutMuchLargerAsksAgain() {
+        asking("other", 80, true);
+        StepAdmission.Ticket wide = asking("wide", 6, true);
+
+        assertThat(wide.tryReserve(40 * MB)).isFalse();
+    }
+
+    @Test
     void progressHasAnEstimate() {
         assertThat(new LargeSteps.Progress("Loading", "rows", 500_000, 2_000_000, 0).describe(10_000_000_000L))
                 .isEqualTo("Loading: 500,000 of 2,000,000 rows, about 30 s left.");

@@ -29,6 +29,7 @@ final class ClassBody {
     private final StringBuilder fields = new StringBuilder();
     private final StringBuilder assignments = new StringBuilder();
     private final List<String> arraysByRow = new ArrayList<>();
+    private final List<String> releases = new ArrayList<>();
     private final StringBuilder methods = new StringBuilder();
     private final List<Object> constants = new ArrayList<>();
     private int names;
@@ -50,6 +51,13 @@ final class ClassBody {
         String name = name(prefix);
         fields.append("  private ").append(javaType).append(' ').append(name);
         fields.append(initializer.isEmpty() ? "" : " = " + initializer).append(";\n");
+        return name;
+    }
+
+    /** A field with a slice. That is cleared after each batch, or an idle operator would keep the bytes of its last one. */
+    String register() {
+        String name = field("final Slice", "slice", "new Slice()");
+        releases.add(name + ".set(Slice.EMPTY, 0, 0);");
         return name;
     }
 
@@ -125,7 +133,7 @@ final class ClassBody {
         List<String> steps = new ArrayList<>(arraysByRow);
         columns.forEach((name, type) -> steps.add(binding(name, type)));
         method("bind", "Batch input", "input", steps, BINDINGS);
-        List<String> releases = new ArrayList<>();
+
         columns.forEach((name, type) -> (type == PhysicalType.BYTES ? List.of("c", "n", "s", "e") : List.of("c", "n"))
                 .forEach(array -> releases.add(array + name + " = null;")));
         method("unbind", "", "", releases, BINDINGS);

@@ -264,7 +264,7 @@ public final class CodeGenerator {
 
     /** A slice of its own for one place in the code. */
     public String register() {
-        return classBody.field("final Slice", "slice", "new Slice()");
+        return classBody.register();
     }
 
     /** The session time zone as a field. */
