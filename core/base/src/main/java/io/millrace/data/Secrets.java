@@ -7,12 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -42,8 +42,8 @@ public final class Secrets {
     /** Shorter ones would take pieces out of every other word. */
     private static final int SHORTEST = 4;
 
-    /** The values that have been read; the longest first, since one may be a part of another. */
-    private static volatile Set<String> known = Set.of();
+    /** References by what they stand for; the longest first, since one may be a part of another. */
+    private static volatile Map<String, String> known = Map.of();
 
     /** See {@link #withPlaceholders}. */
     private static final ThreadLocal<Map<String, String>> PLACEHOLDERS = ThreadLocal.withInitial(Map::of);
@@ -103,7 +103,7 @@ public final class Secrets {
             String value = PLACEHOLDERS.get().get(reference.group());
             if (value == null) {
                 value = value(reference.group(), reference.group(1), reference.group(2));
-                remember(value);
+                remember(value, reference.group());
             }
             reference.appendReplacement(resolved, Matcher.quoteReplacement(written.apply(value)));
         }
@@ -176,22 +176,27 @@ public final class Secrets {
         return value;
     }
 
-    private static synchronized void remember(String value) {
-        if (value.length() < SHORTEST || known.contains(value)) {
+    private static synchronized void remember(String value, String reference) {
+        if (value.length() < SHORTEST || known.containsKey(value)) {
             return;
         }
-        Set<String> more = new TreeSet<>(
+        Map<String, String> more = new TreeMap<>(
                 Comparator.comparingInt(String::length).reversed().thenComparing(Comparator.naturalOrder()));
-        more.addAll(known);
-        more.add(value);
-        more.add(URLEncoder.encode(value, StandardCharsets.UTF_8));
-        known = more;
+        more.putAll(known);
+        more.put(value, reference);
+        more.putIfAbsent(URLEncoder.encode(value, StandardCharsets.UTF_8), reference);
+        known = Collections.unmodifiableMap(more);
+    }
+
+    /** What was put in so far: references by what they stand for. */
+    public static Map<String, String> known() {
+        return REFUSAL.get() == null ? known : Map.of();
     }
 
     /** The text without anything that was put in so far, and without passwords of URLs: for all that people and files get. */
     public static String hide(String text) {
         String hidden = text;
-        for (String value : REFUSAL.get() == null ? known : Set.<String>of()) {
+        for (String value : known().keySet()) {
             hidden = hidden.replace(value, HIDDEN);
         }
         return SecretOptions.hideInUrls(hidden);
