@@ -135,6 +135,19 @@ public class TestCommandTest {
     }
 
     @Test
+    void aRowThatItsEpochRetractsIsNoDeadLetter() throws IOException {
+        CommandRun run = project.with("shares.sql", """
+                CREATE TABLE shares AS
+                SELECT origin, 100 * COUNT(*) / (SELECT COUNT(*) FROM flights) AS share FROM flights GROUP BY origin;
+                """).test("""
+                TEST 'shares';
+                INSERT INTO flights VALUES ('A', 1, '2001-01-01'), ('B', 1, '2001-01-01');
+                EXPECT shares VALUES ('A', 50), ('B', 50);
+                """);
+        assertThat(run.out()).contains("ok       tests/t.sql: shares");
+    }
+
+    @Test
     void recordingRewritesOnlyTheExpectationsThatFail() throws IOException {
         CommandRun run = project.test("""
                 TEST 'a'; -- stays

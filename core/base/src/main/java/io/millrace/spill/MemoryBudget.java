@@ -29,7 +29,7 @@ public final class MemoryBudget {
     /** Every owner may cache this fraction of the budget, whatever others hold, or a smaller one so that all together have a quarter. */
     private static final int MIN_SHARE_DIVISOR = 32;
 
-    /** The rows that wait within epochs may take this fraction  of the budget. */
+    /** The rows that wait within epochs may take this fraction of the budget. */
     private static final int WAITING_ROWS_DIVISOR = 8;
 
     /** How many times more an owner may hold while it is {@linkplain Account#setLoading loading}. */

@@ -67,6 +67,11 @@ public final class Graph {
         return nodes;
     }
 
+    /** The same graph, in which each of these nodes takes the place of the one with its index. */
+    public Graph withNodes(List<GraphNode> replacements) {
+        return new Graph(replacements, onError, leftOutRules);
+    }
+
     /** The same operators and edges before other sinks. */
     public Graph withSinks(Function<GraphNode.SinkNode, Sink> sinkOf) {
         List<GraphNode> others = new ArrayList<>(nodes);

@@ -418,7 +418,6 @@ public final class StateKeeper implements AutoCloseable {
     /** Writes what there is still to write, if that takes little time; then the folder is free for another process. */
     @Override
     public void close() {
-        queuedMemory.close();
         close(() -> {});
     }
 

@@ -158,7 +158,7 @@ public final class QueryScan implements Scannable.Scan {
                                 true));
             }
         }
-        return nodes.equals(graph.nodes()) ? graph : new Graph(nodes, graph.onError());
+        return nodes.equals(graph.nodes()) ? graph : graph.withNodes(nodes);
     }
 
     private void awaitColumns(Graph graph, Source source) {

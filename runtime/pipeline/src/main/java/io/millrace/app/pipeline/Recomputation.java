@@ -8,6 +8,7 @@ import io.millrace.engine.delivery.DeliveredFolder;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphEdge;
 import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.graph.LeftOutRule;
 import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.recovery.InputProgress;
 import io.millrace.engine.recovery.StateFolder;
@@ -287,7 +288,14 @@ public final class Recomputation {
                 source.source().close();
             }
         }
-        return new Graph(nodes, whole.onError());
+        Map<Integer, LeftOutRule> rules = new HashMap<>();
+        indexes.forEach((before, after) -> {
+            LeftOutRule rule = whole.leftOutRule(before);
+            if (rule != null) {
+                rules.put(after, rule);
+            }
+        });
+        return new Graph(nodes, whole.onError(), rules);
     }
 
     private static GraphNode moved(GraphNode node, int index, Map<Integer, Integer> indexes) {

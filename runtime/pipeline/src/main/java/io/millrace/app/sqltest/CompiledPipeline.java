@@ -66,7 +66,7 @@ final class CompiledPipeline {
             for (GraphNode node : linked.nodes()) {
                 nodes.add(node instanceof GraphNode.OperatorNode operator ? forTests(operator, expressions) : node);
             }
-            this.graph = new Graph(nodes, linked.onError());
+            this.graph = linked.withNodes(nodes);
         }
     }
 
