@@ -467,8 +467,8 @@ final class TextLife {
                 if (waitsWrongly) {
                     host.count("safe, but waited");
                 }
-                throw new AssertionError(
-                        waitsWrongly ? "a safe step waits: " + now.waiting().values() : now.wrong());
+                throw new AssertionError(now.wrong()
+                        + (waitsWrongly ? " a safe step waits: " + now.waiting().values() : ""));
             }
         }
     }
