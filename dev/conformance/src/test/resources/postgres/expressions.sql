@@ -662,6 +662,8 @@ json_build_array(k, t, p, NULL, js)
 jsonb_build_array(n, d)
 json_build_object('k', k, 'list', a)
 jsonb_build_object(u, t, 'a', js, k, NULL)
+jsonb_build_object('long', t, 'b', js, 'ä', k, 'z', NULL, '', jsonb_build_object('k', k, 'k', u))
+jsonb_build_object('a"', t, 'b', k)
 
 -- Changes of jsonb, and JSON paths
 array_to_json(a)

@@ -32,6 +32,10 @@ final class KernelFunctions {
         if (site.fastPaths() && BYTEWISE.contains(method.getName())) {
             return site.strict("StringKernels." + method.getName() + "ByCharacter($0, $r)");
         }
+        Code json = site.fastPaths() ? JsonKernelFunctions.generate(site, kernel) : null;
+        if (json != null) {
+            return json;
+        }
         boolean isDirect = !kernel.acceptsNull()
                 && Stream.concat(Stream.of(method.getReturnType()), Stream.of(method.getParameterTypes()))
                         .allMatch(type -> type.isPrimitive() || DIRECT.contains(type));
@@ -72,7 +76,7 @@ final class KernelFunctions {
                         : "(" + Forms.javaType(type) + ") " + call);
     }
 
-    private static String argument(CallSite site, int index) {
+    static String argument(CallSite site, int index) {
         LogicalType type = site.type(index);
         if (Forms.isString(type)) {
             String constant = site.constantString(index);

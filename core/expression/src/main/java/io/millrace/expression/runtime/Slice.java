@@ -80,7 +80,7 @@ public final class Slice {
     }
 
     public Slice set(String string) {
-        return set(StringUtf8Utils.encodeUTF8(string));
+        return set(string.getBytes(StandardCharsets.UTF_8));
     }
 
     public Slice set(StringData string) {
@@ -99,6 +99,18 @@ public final class Slice {
     public Slice setBuffer(int length) {
         set(buffer, 0, length);
         stable = false;
+        return this;
+    }
+
+    /** Extends a slice that {@linkplain #setBuffer points to its buffer}. */
+    public Slice append(Slice more) {
+        int length = Math.addExact(end, more.length());
+        if (buffer.length < length) {
+            buffer = Arrays.copyOf(buffer, Math.max(length, buffer.length * 2));
+            bytes = buffer;
+        }
+        System.arraycopy(more.bytes, more.start, buffer, end, more.length());
+        end = length;
         return this;
     }
 

@@ -1,6 +1,9 @@
 package io.millrace.plan.postgres;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * is canonical, and one of {@code json} is as it was written. With {@code asText}, a string loses its quotes, and null is NULL.
  */
 public final class JsonKernels {
+    /** {@code jsonb} keeps shorter keys first. */
+    public static final Comparator<String> KEY_ORDER = Comparator.comparing(
+            key -> key.getBytes(StandardCharsets.UTF_8),
+            Comparator.<byte[]>comparingInt(bytes -> bytes.length).thenComparing(Arrays::compareUnsigned));
+
     private JsonKernels() {}
 
     public static String canonicalJson(String json) {

@@ -1,10 +1,7 @@
 package io.millrace.plan.postgres;
 
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +20,6 @@ record JsonValue(String source, int start, int end, List<String> keys, List<Json
     private static final int MAX_DEPTH = 500;
     private static final int MAX_EXPONENT = 20_000;
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d{1,9})?");
-
-    /** {@code jsonb} keeps shorter keys first. */
-    private static final Comparator<String> KEY_ORDER = Comparator.comparing(
-            key -> key.getBytes(StandardCharsets.UTF_8),
-            Comparator.<byte[]>comparingInt(bytes -> bytes.length).thenComparing(Arrays::compareUnsigned));
 
     static JsonValue parse(String text) {
         Reader reader = new Reader(text);
@@ -79,7 +71,7 @@ record JsonValue(String source, int start, int end, List<String> keys, List<Json
 
     /** The members of an object as {@code jsonb} keeps them. */
     Map<String, JsonValue> members() {
-        Map<String, JsonValue> members = new TreeMap<>(KEY_ORDER);
+        Map<String, JsonValue> members = new TreeMap<>(JsonKernels.KEY_ORDER);
         for (int i = 0; i < keys.size(); i++) {
             members.put(keys.get(i), children.get(i));
         }
