@@ -85,6 +85,7 @@
     <flink.version>2.3.0</flink.version>
     <kafka.version>4.4.0</kafka.version>
     <!-- As in the Kafka clients. -->
+    <lz4.version>1.11.2</lz4.version>
     <zstd.version>1.5.7-17</zstd.version>
     <jackson.version>2.20.1</jackson.version>
     <debezium.version>3.7.1.Final</debezium.version>

@@ -15,7 +15,6 @@
   <properties>
     <!-- As in the Kafka clients. -->
     <snappy.version>1.1.10.7</snappy.version>
-    <lz4.version>1.11.2</lz4.version>
     <parquet.version>1.18.2</parquet.version>
   </properties>
 

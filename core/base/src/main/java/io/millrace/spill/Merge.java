@@ -2,6 +2,7 @@ package io.millrace.spill;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +18,7 @@ final class Merge {
     private static final Logger LOG = LoggerFactory.getLogger(Merge.class);
 
     private static final int MIN_INPUTS = 4;
-    static final int MAX_INPUTS = 16;
+    static final int MAX_INPUTS = 64;
 
     /** A merge holds a little over two bytes for each entry. */
     private static final int MAX_ENTRIES = 1 << 23;
@@ -47,6 +48,11 @@ final class Merge {
     interface Copier {
         /** Returns whether the entry at the cursor adds one to the result. */
         boolean copy(int input, RunCursor cursor, RunWriter writer) throws IOException;
+
+        /** About how many keys the result has, given the entries of all inputs. */
+        default long expectedKeys(int entries) {
+            return entries;
+        }
 
         /** Writes what it has held back. */
         default void flush(RunWriter writer) throws IOException {}
@@ -145,7 +151,7 @@ final class Merge {
         SpillFile file = folder.create();
         Run written = null;
         try {
-            RunWriter writer = new RunWriter(file, sizes, entryCount);
+            RunWriter writer = new RunWriter(file, sizes, copier.expectedKeys(entryCount));
             written = copyEntries(writer) ? writer.finish() : null;
             return written;
         } finally {
@@ -159,38 +165,16 @@ final class Merge {
     private boolean copyEntries(RunWriter writer) throws IOException {
         origins = new byte[entryCount];
         RunCursor[] cursors = new RunCursor[inputs.size()];
-        int[] order = new int[cursors.length];
-        int open = 0;
-        for (int input = cursors.length - 1; input >= 0; input--) {
-            cursors[input] = inputs.get(input).readAll(takenBefore.get(input));
-            if (cursors[input].next()) {
-                System.arraycopy(order, 0, order, 1, open++);
-                order[0] = input;
-                sinkFirst(order, open, cursors);
-            }
-        }
-        for (int read = 0; open > 0 && !isCancelled; read++) {
-            RunCursor first = cursors[order[0]];
-            boolean isKept = first.expiresAtMillis() > nowMillis && copier.copy(order[0], first, writer);
-            origins[read] = (byte) (order[0] | (isKept ? 0 : DROPPED));
-            if (first.next()) {
-                sinkFirst(order, open, cursors);
-            } else {
-                System.arraycopy(order, 1, order, 0, --open);
-            }
+        Arrays.setAll(cursors, input -> inputs.get(input).readAll(takenBefore.get(input)));
+        CursorHeap heap = new CursorHeap(cursors);
+        for (int read = 0; !heap.isEmpty() && !isCancelled; read++) {
+            int input = heap.first();
+            boolean isKept = cursors[input].expiresAtMillis() > nowMillis && copier.copy(input, cursors[input], writer);
+            origins[read] = (byte) (input | (isKept ? 0 : DROPPED));
+            heap.advance();
         }
         copier.flush(writer);
-        return open == 0;
-    }
-
-    /** Moves the first input to its place among the others, which are in the order of their keys. */
-    private static void sinkFirst(int[] order, int open, RunCursor[] cursors) {
-        int moved = order[0];
-        int place = 0;
-        for (; place + 1 < open && cursors[moved].compareTo(cursors[order[place + 1]]) > 0; place++) {
-            order[place] = order[place + 1];
-        }
-        order[place] = moved;
+        return heap.isEmpty();
     }
 
     /** Waits for the new run, and takes out of it what was taken out of the inputs meanwhile; null if it could not be written. */

@@ -1,10 +1,14 @@
 package io.millrace.spill;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** Builds a key or a value of a {@link ColdStore}, for {@link RecordReader}. */
 public final class RecordWriter {
     private static final int RETAINED_BYTES = 1 << 12;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private byte[] bytes = new byte[32];
     private int size;
@@ -47,11 +51,14 @@ public final class RecordWriter {
 
     /** Eight bytes that sort like the number. */
     public RecordWriter writeOrdered(long value) {
+        return writeLowBytes(value ^ Long.MIN_VALUE, Long.BYTES);
+    }
+
+    /** So many of the number's lowest bytes, the highest of them first. */
+    public RecordWriter writeLowBytes(long bits, int length) {
         reserve(Long.BYTES);
-        long bits = value ^ Long.MIN_VALUE;
-        for (int shift = Long.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-            bytes[size++] = (byte) (bits >>> shift);
-        }
+        LONGS.set(bytes, size, bits << (Long.SIZE - Byte.SIZE * length));
+        size += length;
         return this;
     }
 
@@ -91,14 +98,17 @@ public final class RecordWriter {
     }
 
     /** The first {@link #size} bytes count. */
-    byte[] buffer() {
+    public byte[] buffer() {
         return bytes;
     }
 
     private void reserve(int more) {
         if (more > bytes.length - size) {
-            int needed = Math.addExact(size, more);
-            bytes = Arrays.copyOf(bytes, Math.max(needed, needed + (needed >> 1)));
+            grow(Math.addExact(size, more));
         }
+    }
+
+    private void grow(int needed) {
+        bytes = Arrays.copyOf(bytes, Math.max(needed, needed + (needed >> 1)));
     }
 }

@@ -84,6 +84,13 @@ final class Run {
         return parts(cache).mayContain(hash);
     }
 
+    /** Follows the calls of {@link #mayContain} for a batch of keys, during which no page of the filter is read twice. */
+    void endBatch() {
+        if (parts != null) {
+            parts.endBatch();
+        }
+    }
+
     /** The one cursor of the store's own thread. */
     RunCursor cursor(RunFile.Cache cache) {
         RunCursor known = cursor;

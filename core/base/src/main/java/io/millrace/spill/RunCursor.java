@@ -1,6 +1,10 @@
 package io.millrace.spill;
 
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.UnaryOperator;
@@ -9,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Walks over the entries of a run that were not taken out. */
 final class RunCursor {
     private static final int RETAINED_BYTES = 1 << 16;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final RunFile file;
     private final BitSet taken;
@@ -21,7 +26,9 @@ final class RunCursor {
     private long bufferPosition;
     private int bufferLength;
 
-    /** Where the next entry is in the buffer, and where its block ends. */
+    private byte[] entries = {};
+
+    /** Where the next entry is in {@link #entries}, and where its block ends. */
     private int next;
 
     private int blockEnd;
@@ -98,9 +105,10 @@ final class RunCursor {
             bufferLength = file.readUnchecked(position, buffer, wanted);
             bufferPosition = position;
         }
-        next = (int) (position - bufferPosition);
-        file.check(buffer, next, length, position);
-        blockEnd = next + length - RunWriter.CHECKSUM_BYTES;
+        ByteBuffer plain = file.entriesOf(buffer, (int) (position - bufferPosition), length, position);
+        entries = plain.array();
+        next = plain.position();
+        blockEnd = plain.limit();
         blockPosition = position;
         ordinal = page.firstOrdinal(block) - 1;
     }
@@ -114,20 +122,20 @@ final class RunCursor {
         if (keyLength > key.length) {
             key = Arrays.copyOf(key, 2 * keyLength);
         }
-        System.arraycopy(buffer, next, key, shared, unshared);
+        System.arraycopy(entries, next, key, shared, unshared);
         valueStart = next + unshared;
         next = valueStart + valueLength;
         ordinal++;
     }
 
     private long count() {
-        long value = buffer[next++];
+        long value = entries[next++];
         if (value >= 0) {
             return value;
         }
         value &= 0x7F;
         for (int shift = 7; ; shift += 7) {
-            int more = buffer[next++];
+            int more = entries[next++];
             value |= (long) (more & 0x7F) << shift;
             if (more >= 0) {
                 return value;
@@ -137,6 +145,12 @@ final class RunCursor {
 
     int compareTo(byte[] other) {
         return Arrays.compareUnsigned(key, 0, keyLength, other, 0, other.length);
+    }
+
+    /** The first eight bytes of the key, padded with zeros. Keys whose prefixes differ are in the unsigned order of these. */
+    long keyPrefix() {
+        long word = (long) LONGS.get(key, 0);
+        return keyLength >= Long.BYTES ? word : word & ~(-1L >>> (Byte.SIZE * keyLength));
     }
 
     int compareTo(RunCursor other) {
@@ -156,7 +170,7 @@ final class RunCursor {
     }
 
     byte[] value() {
-        byte[] value = Arrays.copyOfRange(buffer, valueStart, valueStart + valueLength);
+        byte[] value = Arrays.copyOfRange(entries, valueStart, valueStart + valueLength);
         return decoder == null ? value : decoder.apply(value);
     }
 
@@ -170,6 +184,6 @@ final class RunCursor {
             byte[] value = value();
             return writer.add(key, keyLength, value, 0, value.length, expiresAtMillis);
         }
-        return writer.add(key, keyLength, buffer, valueStart, valueLength, expiresAtMillis);
+        return writer.add(key, keyLength, entries, valueStart, valueLength, expiresAtMillis);
     }
 }

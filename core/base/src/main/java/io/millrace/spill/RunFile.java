@@ -2,6 +2,7 @@ package io.millrace.spill;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ final class RunFile {
     private final SpillFile file;
     private final Cache cache;
     private final CRC32C checksum = new CRC32C();
+    private final @Nullable BlockCompression compression;
     private final long filterPosition;
     private final KeyFilter filter;
     private final IndexPage root;
@@ -18,6 +20,9 @@ final class RunFile {
     private final @Nullable IndexPage[] pages;
     private long cachedFilterBytes;
     private long cachedIndexBytes;
+
+    /** The filter pages that do not fit the cache, and stay only for one batch of keys. */
+    private final BitSet borrowedPages = new BitSet(0);
 
     /** The last page that did not fit the cache; readers in key order ask for it again. */
     private @Nullable IndexPage lastPage;
@@ -59,7 +64,9 @@ final class RunFile {
         this.cache = cache;
         long footerPosition = file.size() - RunWriter.FOOTER_BYTES;
         ByteBuffer footer = ByteBuffer.wrap(read(footerPosition, RunWriter.FOOTER_BYTES));
-        if (footer.getLong() != RunWriter.MAGIC) {
+        long magic = footer.getLong();
+        compression = magic == RunWriter.MAGIC ? new BlockCompression() : null;
+        if (magic != RunWriter.MAGIC && magic != RunWriter.UNCOMPRESSED_MAGIC) {
             throw file.damaged("it has a format that this release does not know", null);
         }
         filterPosition = footer.getLong();
@@ -99,10 +106,19 @@ final class RunFile {
             if (cache.filterBytes + page.length <= cache.limitBytes) {
                 cache.filterBytes += page.length;
                 cachedFilterBytes += page.length;
-                filterPages[index] = page;
+            } else {
+                borrowedPages.set(index);
             }
+            filterPages[index] = page;
         }
         return filter.mayContain(page, hash);
+    }
+
+    void endBatch() {
+        for (int page = borrowedPages.nextSetBit(0); page >= 0; page = borrowedPages.nextSetBit(page + 1)) {
+            filterPages[page] = null;
+        }
+        borrowedPages.clear();
     }
 
     void dropIndexPages() {
@@ -125,14 +141,23 @@ final class RunFile {
         return part;
     }
 
-    /** Reads bytes that the caller has to {@link #check}; returns how many there were. */
+    /** Reads bytes for {@link #entriesOf}; returns how many there were. */
     int readUnchecked(long position, byte[] into, int length) {
         int available = (int) Math.min(length, file.size() - position);
         file.read(position, into, available);
         return available;
     }
 
-    void check(byte[] bytes, int start, int length, long position) {
+    /** Checks a stored block, and returns its entries. They are valid until the next call. */
+    ByteBuffer entriesOf(byte[] bytes, int start, int length, long position) {
+        check(bytes, start, length, position);
+        int end = start + length - RunWriter.CHECKSUM_BYTES;
+        return compression == null
+                ? ByteBuffer.wrap(bytes, start, end - start)
+                : compression.decompress(bytes, start, end);
+    }
+
+    private void check(byte[] bytes, int start, int length, long position) {
         int end = start + length - RunWriter.CHECKSUM_BYTES;
         checksum.reset();
         checksum.update(bytes, start, end - start);

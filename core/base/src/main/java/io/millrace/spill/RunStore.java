@@ -43,7 +43,7 @@ final class RunStore implements ColdStore {
 
     /** @param bufferBytes entries are buffered until they take so much of the heap */
     record Sizes(int blockBytes, int blocksPerPage, int bufferBytes) {
-        static final Sizes DEFAULT = new Sizes(1 << 10, 128, 1 << 18);
+        static final Sizes DEFAULT = new Sizes(1 << 11, 128, 1 << 18);
     }
 
     RunStore(SpillFolder folder, Sizes sizes) {
@@ -94,8 +94,7 @@ final class RunStore implements ColdStore {
         all.addAll(buffer.values());
         all.removeIf(entry -> entry.expiresAtMillis() <= nowMillis);
         if (!all.isEmpty()) {
-            int[] order = KeyOrder.of(all.stream().map(Entry::key).toArray(byte[][]::new));
-            runs.add(folder.writeOrWait(() -> write(all, order)));
+            runs.add(folder.writeOrWait(() -> RunWriter.write(all, folder, sizes, all.size())));
             runsSinceMerge++;
         }
         buffer.clear();
@@ -103,22 +102,6 @@ final class RunStore implements ColdStore {
         hasChanged = true;
         maintain();
         cache.trim(runs);
-    }
-
-    private Run write(List<Entry> entries, int[] order) throws IOException {
-        SpillFile file = folder.create();
-        try {
-            RunWriter writer = new RunWriter(file, sizes, order.length);
-            for (int index : order) {
-                Entry entry = entries.get(index);
-                byte[] value = entry.value();
-                writer.add(entry.key(), entry.key().length, value, 0, value.length, entry.expiresAtMillis());
-            }
-            return writer.finish();
-        } catch (IOException | RuntimeException e) {
-            file.release();
-            throw e;
-        }
     }
 
     @Override
@@ -154,6 +137,7 @@ final class RunStore implements ColdStore {
                     missing[left++] = index;
                 }
             }
+            run.endBatch();
             missingCount = left;
         }
         return values;

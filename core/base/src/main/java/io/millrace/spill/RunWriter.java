@@ -3,19 +3,23 @@ package io.millrace.spill;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
  * Writes entries in the order of their keys to the file of a {@link Run}.
  *
- * <p>The file has blocks of entries with {@linkplain IndexPage index pages} between them, the pages of a {@link KeyFilter}, a root that
+ * <p>The file has {@linkplain BlockCompression compressed} blocks of entries with {@linkplain IndexPage index pages} between them, the pages of a {@link KeyFilter}, a root that
  * indexes the index pages, and a footer. Each of these parts ends with its CRC32C (int). An entry has four counts: the bytes that its key
  * shares with the one before in the block, the other bytes of the key, the bytes of the value, and {@link ColdStore#NEVER} minus its
  * expiry; then those bytes. The footer has {@link #MAGIC}, the position and the capacity of the filter, and the position of the root (longs).
  */
 final class RunWriter {
     /** With the version of the format. */
-    static final long MAGIC = 0x4d52_434f_4c44_0001L;
+    static final long MAGIC = 0x4d52_434f_4c44_0002L;
+
+    /** In this version, a block is just its entries. */
+    static final long UNCOMPRESSED_MAGIC = 0x4d52_434f_4c44_0001L;
 
     static final int CHECKSUM_BYTES = Integer.BYTES;
     static final int FOOTER_BYTES = 4 * Long.BYTES + CHECKSUM_BYTES;
@@ -38,15 +42,15 @@ final class RunWriter {
     private long earliestExpiry = ColdStore.NEVER;
     private long latestExpiry = Long.MIN_VALUE;
 
-    /** Where the open block begins in {@link #unwritten}; -1 if none is open. */
-    private int blockStart = -1;
+    private final RecordWriter block = new RecordWriter();
+    private final BlockCompression compression = new BlockCompression();
 
     private byte[] blockKey = {};
     private int blockOrdinal;
     private byte[] pageKey = {};
     private int pageOrdinal;
 
-    /** @param capacity how many entries come at most */
+    /** @param capacity for how many keys the filter is made */
     RunWriter(SpillFile file, RunStore.Sizes sizes, long capacity) {
         this.file = file;
         this.sizes = sizes;
@@ -56,6 +60,31 @@ final class RunWriter {
         Arrays.setAll(filterPages, index -> new byte[filter.pageBytes(index)]);
     }
 
+    /** Sorts entries, and writes them to a new file. */
+    static Run write(List<ColdStore.Entry> entries, SpillFolder folder, RunStore.Sizes sizes, long capacity)
+            throws IOException {
+        byte[][] keys = new byte[entries.size()][];
+        Arrays.setAll(keys, index -> entries.get(index).key());
+        SpillFile file = folder.create();
+        try {
+            RunWriter writer = new RunWriter(file, sizes, capacity);
+            for (int index : KeyOrder.of(keys)) {
+                ColdStore.Entry entry = entries.get(index);
+                writer.add(
+                        entry.key(),
+                        entry.key().length,
+                        entry.value(),
+                        0,
+                        entry.value().length,
+                        entry.expiresAtMillis());
+            }
+            return writer.finish();
+        } catch (IOException | RuntimeException e) {
+            file.release();
+            throw e;
+        }
+    }
+
     /** Returns false, and adds nothing, if the key equals the one before. */
     boolean add(byte[] key, int keyLength, byte[] value, int valueStart, int valueLength, long expiresAtMillis)
             throws IOException {
@@ -63,15 +92,14 @@ final class RunWriter {
         if (shared < 0 && count > 0) {
             return false;
         }
-        if (blockStart < 0) {
-            blockStart = unwritten.size();
+        if (block.size() == 0) {
             blockKey = Arrays.copyOf(key, count == 0 ? 0 : shared + 1);
             blockOrdinal = count;
             shared = 0;
         }
-        unwritten.writeCount(shared).writeCount(keyLength - shared).writeCount(valueLength);
-        unwritten.writeCount(ColdStore.NEVER - expiresAtMillis);
-        unwritten.write(key, shared, keyLength - shared).write(value, valueStart, valueLength);
+        block.writeCount(shared).writeCount(keyLength - shared).writeCount(valueLength);
+        block.writeCount(ColdStore.NEVER - expiresAtMillis);
+        block.write(key, shared, keyLength - shared).write(value, valueStart, valueLength);
 
         if (keyLength > lastKey.length) {
             lastKey = Arrays.copyOf(lastKey, 2 * keyLength);
@@ -83,7 +111,7 @@ final class RunWriter {
         earliestExpiry = Math.min(earliestExpiry, expiresAtMillis);
         latestExpiry = Math.max(latestExpiry, expiresAtMillis);
         count++;
-        if (unwritten.size() - blockStart >= sizes.blockBytes()) {
+        if (block.size() >= sizes.blockBytes()) {
             endBlock();
         }
         return true;
@@ -94,9 +122,11 @@ final class RunWriter {
             pageKey = blockKey;
             pageOrdinal = blockOrdinal;
         }
-        long position = file.size() + blockStart;
+        long position = position();
+        int blockStart = unwritten.size();
+        compression.compress(block.buffer(), block.size(), unwritten);
         page.add(blockKey, position, endPart(blockStart), blockOrdinal);
-        blockStart = -1;
+        block.clear();
         if (page.size() == sizes.blocksPerPage()) {
             endPage();
         }
@@ -141,7 +171,7 @@ final class RunWriter {
 
     /** The run takes the file over. */
     Run finish() throws IOException {
-        if (blockStart >= 0) {
+        if (block.size() > 0) {
             endBlock();
         }
         if (page.size() > 0) {

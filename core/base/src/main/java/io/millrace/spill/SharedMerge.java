@@ -11,6 +11,7 @@ final class SharedMerge implements Merge.Copier {
     private final SharedRun.Builder output;
     private final RowVersions codec;
     private final Merge merge;
+    private final long tableRows;
 
     // The entry that is not written yet, unless it has no versions.
     private byte[] key = {};
@@ -21,7 +22,9 @@ final class SharedMerge implements Merge.Copier {
             RunStore.Sizes sizes,
             List<SharedRun> inputs,
             List<RowProjection> readers,
-            RowVersions codec) {
+            RowVersions codec,
+            long tableRows) {
+        this.tableRows = tableRows;
         this.inputs = inputs;
         this.decoders = inputs.stream().map(SharedRun::newDecoder).toList();
         this.output = new SharedRun.Builder(readers);
@@ -47,6 +50,11 @@ final class SharedMerge implements Merge.Copier {
         }
         versions = decoders.get(input).addTo(versions, cursor, codec);
         return isNewKey;
+    }
+
+    @Override
+    public long expectedKeys(int entries) {
+        return Math.min(entries, tableRows + tableRows / 4);
     }
 
     @Override

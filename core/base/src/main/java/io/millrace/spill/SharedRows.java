@@ -4,6 +4,7 @@ import io.millrace.spill.ColdStore.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,9 @@ final class SharedRows {
 
     /** A snapshot contains the rows of a buffer with less than this fraction of a private one, in place of a file. */
     private static final int INLINE_DIVISOR = 4;
+
+    /** Each new key of a load is looked up in all its runs, so more than these are merged among themselves. */
+    private static final int MAX_LOADED_RUNS = 16;
 
     private final RunStore.Sizes sizes;
     private final long maxBufferBytes;
@@ -46,6 +50,9 @@ final class SharedRows {
         final RowProjection projection;
         final SpillFolder folder;
         long rows;
+
+        /** The runs of its load, which have only its rows. They are not merged with others until {@link #endLoads}. */
+        final List<SharedRun> loaded = new ArrayList<>();
 
         private Reader(RowProjection projection, SpillFolder folder) {
             this.projection = projection;
@@ -127,6 +134,28 @@ final class SharedRows {
         reader.rows += entries.size();
     }
 
+    /** Takes over a run with new rows of one reader. */
+    void addLoaded(Reader reader, Run own) {
+        SharedRun run = SharedRun.restored(reader.projection, own);
+        reader.loaded.add(run);
+        reader.rows += own.liveCount();
+        add(run);
+        mayMerge = true;
+    }
+
+    /** Has the rows of all loads joined, in one merge if possible. */
+    void endLoads() {
+        for (Reader reader : readers) {
+            reader.loaded.forEach(run -> unmergedEntries += run.run().liveCount());
+            mayMerge |= !reader.loaded.isEmpty();
+            reader.loaded.clear();
+        }
+    }
+
+    RunStore.Sizes sizes() {
+        return sizes;
+    }
+
     /** @param versions the same array if it was changed in place */
     private void replace(Key key, byte[] before, byte[] versions) {
         if (versions != before) {
@@ -139,26 +168,32 @@ final class SharedRows {
 
     /** @param rows gets the reader's row of each key, or null */
     void find(Reader reader, byte[][] keys, boolean removes, byte[] @Nullable [] rows) {
-        int[] missing = new int[keys.length];
-        int missingCount = 0;
+        long[] hashes = new long[keys.length];
         for (int i = 0; i < keys.length; i++) {
-            rows[i] = findBuffered(reader, new Key(keys[i]), removes);
-            if (rows[i] == null) {
-                missing[missingCount++] = i;
-            }
+            Key key = new Key(keys[i]);
+            hashes[i] = key.hash;
+            rows[i] = buffer.isEmpty() ? null : findBuffered(reader, key, removes);
         }
-        if (missingCount > 0) {
-            List<SharedRun> own = runsOf(reader);
-            byte[][] wanted = new byte[missingCount][];
-            Arrays.setAll(wanted, i -> keys[missing[i]]);
-            for (int i : KeyOrder.of(wanted)) {
-                Key key = new Key(wanted[i]);
-                if (isInRuns(reader, key, own)) {
-                    load(key);
+        List<SharedRun> own = runsOf(reader);
+        BitSet mayBeInRuns = new BitSet();
+        for (SharedRun run : own) {
+            for (int i = 0; i < keys.length; i++) {
+                if (rows[i] == null && run.run().mayContain(hashes[i], cache)) {
+                    mayBeInRuns.set(i);
                 }
-                rows[missing[i]] = findBuffered(reader, key, removes);
             }
         }
+        int[] missing = mayBeInRuns.stream().toArray();
+        byte[][] wanted = new byte[missing.length][];
+        Arrays.setAll(wanted, i -> keys[missing[i]]);
+        for (int i : KeyOrder.of(wanted)) {
+            Key key = new Key(wanted[i]);
+            if (isInRuns(reader, key, own)) {
+                load(key);
+            }
+            rows[missing[i]] = findBuffered(reader, key, removes);
+        }
+        runs.forEach(run -> run.run().endBatch());
     }
 
     private List<SharedRun> runsOf(Reader reader) {
@@ -301,24 +336,33 @@ final class SharedRows {
 
     private void drop(List<SharedRun> dropped) {
         runs.removeAll(dropped);
+        readers.forEach(reader -> reader.loaded.removeAll(dropped));
         dropped.forEach(run -> run.run().release());
     }
 
     /** A new or restored reader has written keys that other runs have too. Only a merge of all runs is sure to join them. */
     private void startMerge(SpillFolder folder) {
-        List<Run> all = plainRuns();
+        List<Run> all = new ArrayList<>(plainRuns());
+        List<Run> crowded = List.of();
+        for (Reader reader : readers) {
+            List<Run> loaded = reader.loaded.stream().map(SharedRun::run).toList();
+            all.removeAll(loaded);
+            crowded = loaded.size() > MAX_LOADED_RUNS ? Merge.choose(loaded, Long.MIN_VALUE, Long.MAX_VALUE) : crowded;
+        }
         long rows = readers.stream().mapToLong(reader -> reader.rows).max().orElse(0);
         boolean hasCopies =
                 all.stream().mapToLong(Run::liveCount).sum() > rows + rows / 4 && unmergedEntries > rows / 4;
         List<Run> smallest = hasCopies ? Merge.smallest(all, Long.MIN_VALUE) : List.of();
-        List<Run> chosen = smallest.size() > 1 ? smallest : Merge.choose(all, Long.MIN_VALUE, 4L * sizes.bufferBytes());
+        List<Run> chosen = !crowded.isEmpty()
+                ? crowded
+                : smallest.size() > 1 ? smallest : Merge.choose(all, Long.MIN_VALUE, 4L * sizes.bufferBytes());
         if (!chosen.isEmpty()) {
             List<SharedRun> inputs =
                     runs.stream().filter(run -> chosen.contains(run.run())).toList();
-            SharedMerge started = new SharedMerge(folder, sizes, inputs, projections(), codec);
+            SharedMerge started = new SharedMerge(folder, sizes, inputs, projections(), codec, rows);
             merge = started;
             runsSinceMerge = 0;
-            if (chosen.size() == all.size() || (hasCopies && chosen.size() < Merge.MAX_INPUTS)) {
+            if (crowded.isEmpty() && (chosen.size() == all.size() || (hasCopies && chosen.size() < Merge.MAX_INPUTS))) {
                 unmergedEntries = 0;
             }
             started.task().start();
@@ -329,6 +373,9 @@ final class SharedRows {
         merge = null;
         SharedRun merged = running.finish();
         if (merged != null) {
+            readers.stream()
+                    .filter(reader -> reader.loaded.containsAll(running.inputs()))
+                    .forEach(reader -> reader.loaded.add(merged));
             drop(running.inputs());
             runs.add(0, merged);
         }

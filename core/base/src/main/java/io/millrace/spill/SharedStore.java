@@ -26,6 +26,7 @@ public final class SharedStore implements ColdStore {
     private final SharedRows.Reader reader;
     private final Runnable afterClose;
     private boolean isClosed;
+    private boolean isLoading;
 
     private interface Action<E extends Exception> {
         void run() throws E;
@@ -86,8 +87,39 @@ public final class SharedStore implements ColdStore {
         }
     }
 
+    /**
+     * While a reader loads the table, each batch becomes a run of its own. The others are far ahead or behind then, so the buffer would join nothing,
+     * and a merge would rewrite the table for each reader.
+     */
+    public void setLoading(boolean newIsLoading) {
+        isLoading = newIsLoading;
+    }
+
+    /**
+     * Joins the rows that readers have loaded.
+     *
+     * @return false while files are being merged; a later call completes that
+     */
+    public boolean endLoads() {
+        locked(rows::endLoads);
+        return settle();
+    }
+
     @Override
     public void put(List<Entry> entries) {
+        if (isLoading && !entries.isEmpty()) {
+            // Nearly all keys that a load looks up are absent, so the filter is larger than usual.
+            Run run = reader.folder.writeOrWait(
+                    () -> RunWriter.write(entries, reader.folder, rows.sizes(), entries.size() * 3L / 2));
+            try {
+                locked(() -> rows.addLoaded(reader, run));
+            } catch (MillraceException e) {
+                run.release();
+                throw e;
+            }
+            maintain();
+            return;
+        }
         for (int from = 0; from < entries.size(); from += STEP) {
             List<Entry> some = entries.subList(from, Math.min(entries.size(), from + STEP));
             locked(() -> rows.put(reader, some));

@@ -164,7 +164,14 @@ class SharedStoreTest {
                             .isEqualTo(List.copyOf(range.values()));
                     range.clear();
                 }
-                case 7, 8, 9, 10, 11 -> reader.write(keys, random.nextInt(6) - 1);
+                case 7 -> {
+                    if (reader.store instanceof SharedStore shared) {
+                        shared.setLoading(true);
+                        IntStream.of(keys).forEach(key -> reader.write(new int[] {key, key / 2}, 0));
+                        shared.setLoading(random.nextBoolean() && shared.endLoads());
+                    }
+                }
+                case 8, 9, 10, 11 -> reader.write(keys, random.nextInt(6) - 1);
                 default -> {
                     int time = random.nextInt(5);
                     own.forEach(each -> each.write(keys, time));

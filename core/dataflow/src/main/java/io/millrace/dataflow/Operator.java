@@ -73,6 +73,11 @@ public interface Operator extends AutoCloseable {
     /** The epoch is over: emit what was held back to be folded. Called after every {@link #advanceTime}. */
     default void endEpoch(Output output) {}
 
+    /** Whether each key that an epoch touches stays in memory until {@link #endEpoch}. It then gets a large epoch in rounds of keys. */
+    default boolean holdsKeysOfEpoch() {
+        return eviction() == Eviction.BETWEEN_EPOCHS;
+    }
+
     /**
      * Asked while a batch is being emitted from {@link #process}: which row of the batch that is being processed one of its
      * rows was made of; -1 if it was not made of one. Dead letters tell by it which event a row comes from.

@@ -3,6 +3,7 @@ package io.millrace.engine.recovery;
 import io.millrace.base.DamagedFileException;
 import io.millrace.base.FrameFormat;
 import io.millrace.base.FrameReader;
+import io.millrace.spill.BlockCompression;
 import io.millrace.state.StateInput;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -19,11 +20,13 @@ final class SnapshotReader implements AutoCloseable {
     /** Of files that build on nothing: the number of the snapshot before, those of parts, and the size at the end are missing. */
     private static final long FIRST_MAGIC = 0x4d52_534e_4150_0001L;
 
+    private static final long UNCOMPRESSED_MAGIC = 0x4d52_534e_4150_0002L;
     private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
     private final Path path;
     private final FrameReader file;
     private final boolean isFirstFormat;
+    private final @Nullable BlockCompression compression;
     private final @Nullable SnapshotReader before;
     private long stateBytes;
     private int count;
@@ -36,10 +39,11 @@ final class SnapshotReader implements AutoCloseable {
         try {
             long magic = file.readLong();
             this.isFirstFormat = magic == FIRST_MAGIC;
+            this.compression = magic == SnapshotWriter.MAGIC ? new BlockCompression() : null;
             if (isFirstFormat) {
                 this.before = null;
                 this.stateBytes = folder.files().size(name);
-            } else if (magic == SnapshotWriter.MAGIC) {
+            } else if (canBuildOnAnother(magic)) {
                 long number = file.readLong();
                 this.before = number == SnapshotWriter.NOTHING
                         ? null
@@ -56,8 +60,12 @@ final class SnapshotReader implements AutoCloseable {
     /** The snapshot that one builds on; {@link SnapshotWriter#NOTHING} if it is whole. */
     static long before(StateFiles files, String name) throws IOException {
         try (DataInputStream file = new DataInputStream(files.read(name))) {
-            return file.readLong() == SnapshotWriter.MAGIC ? file.readLong() : SnapshotWriter.NOTHING;
+            return canBuildOnAnother(file.readLong()) ? file.readLong() : SnapshotWriter.NOTHING;
         }
+    }
+
+    private static boolean canBuildOnAnother(long magic) {
+        return magic == SnapshotWriter.MAGIC || magic == UNCOMPRESSED_MAGIC;
     }
 
     /** The next part, null behind the last one. What is left of the one before is passed over. */
@@ -145,8 +153,10 @@ final class SnapshotReader implements AutoCloseable {
     private final class PartStream extends InputStream {
         private ByteBuffer chunk = NO_BYTES;
         private boolean isOver;
+        private boolean isSkipped;
 
         void skipRest() throws IOException {
+            isSkipped = true;
             while (!isOver) {
                 nextChunk();
             }
@@ -162,6 +172,10 @@ final class SnapshotReader implements AutoCloseable {
             }
             try {
                 chunk = file.next();
+                if (compression != null && !isSkipped) {
+                    int offset = chunk.arrayOffset();
+                    chunk = compression.decompress(chunk.array(), offset + chunk.position(), offset + chunk.limit());
+                }
             } catch (DamagedFileException e) {
                 throw EpochLogReader.damaged(path, e.reason(), e);
             }

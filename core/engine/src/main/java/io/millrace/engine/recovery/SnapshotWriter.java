@@ -1,27 +1,30 @@
 package io.millrace.engine.recovery;
 
 import io.millrace.base.FrameFormat;
+import io.millrace.spill.BlockCompression;
+import io.millrace.spill.RecordWriter;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the parts of a snapshot to a file; of those that the snapshot before had too, only {@link PartChanges what is new}. After
- * some snapshots, or when the changes have become half of the state, one is whole again.
+ * some snapshots, one builds on the last whole one, so that restore points share that. When the changes have become half of the state, one is whole again.
  *
  * <p>The file begins with {@link #MAGIC} and the number of the snapshot that it builds on, or {@link #NOTHING} (long). A part has the
- * number of the part whose changes it has, or {@link #WHOLE} (int), then chunks, each in a {@linkplain FrameFormat#PLAIN frame},
+ * number of the part whose changes it has, or {@link #WHOLE} (int), then {@linkplain BlockCompression compressed} chunks, each in a {@linkplain FrameFormat#PLAIN frame},
  * then a length of 0. After the last part come {@link #END} (int) and the bytes of all state (long).
  */
 final class SnapshotWriter implements AutoCloseable {
     /** With the version of the format. */
-    static final long MAGIC = 0x4d52_534e_4150_0002L;
+    static final long MAGIC = 0x4d52_534e_4150_0003L;
 
     static final long NOTHING = -1;
     static final int END = -1;
@@ -38,7 +41,10 @@ final class SnapshotWriter implements AutoCloseable {
     private final Map<String, Integer> parts = new HashMap<>();
     private final SpilledFiles spilled;
     private final Set<String> spilledNames = new TreeSet<>();
+    private final BlockCompression compression = new BlockCompression();
+    private final RecordWriter stored = new RecordWriter();
     private int count;
+    private long plainBytes;
     private long stateBytes;
 
     /**
@@ -46,7 +52,8 @@ final class SnapshotWriter implements AutoCloseable {
      *
      * @param parts by name of a part its number
      * @param inARow how many snapshots build on one another, up to this one
-     * @param changedBytes those of the files since the last whole one
+     * @param changedBytes those of the files since the last whole one, before compression
+     * @param whole the first of these snapshots; null if it is this one
      */
     record Written(
             long firstEpoch,
@@ -54,9 +61,11 @@ final class SnapshotWriter implements AutoCloseable {
             int inARow,
             long stateBytes,
             long fileBytes,
-            long changedBytes) {
-        private boolean isToBuildOn() {
-            return inARow < MAX_IN_A_ROW && changedBytes < stateBytes / 2;
+            long changedBytes,
+            @Nullable Written whole) {
+        /** What the next snapshot builds on; null if it is whole. */
+        private @Nullable Written nextBase() {
+            return changedBytes >= stateBytes / 2 ? null : inARow < MAX_IN_A_ROW ? this : whole;
         }
     }
 
@@ -65,7 +74,7 @@ final class SnapshotWriter implements AutoCloseable {
         this.firstEpoch = firstEpoch;
         this.spilled = folder.spilledFiles();
         this.minBytesToCompare = folder.minBytesToCompare();
-        this.before = newest != null && newest.isToBuildOn() ? newest : null;
+        this.before = newest == null ? null : newest.nextBase();
         this.beforeParts =
                 before == null ? null : new SnapshotReader(folder, StateFolder.snapshot(before.firstEpoch()));
         try {
@@ -88,8 +97,10 @@ final class SnapshotWriter implements AutoCloseable {
         StateOutput changes = there == null ? null : PartChanges.between(there, part);
         writeInt(changes == null ? WHOLE : builtOn);
         for (StateOutput.Chunk chunk : (changes == null ? part : changes).chunks()) {
-            file.write(FrameFormat.PLAIN.header(chunk.bytes(), 0, chunk.length()));
-            file.write(chunk.bytes(), 0, chunk.length());
+            compression.compress(chunk.bytes(), chunk.length(), stored.clear());
+            file.write(FrameFormat.PLAIN.header(stored.buffer(), 0, stored.size()));
+            file.write(stored.buffer(), 0, stored.size());
+            plainBytes += chunk.length();
         }
         writeInt(0);
         if (changes != null) {
@@ -123,7 +134,8 @@ final class SnapshotWriter implements AutoCloseable {
                 before == null ? 1 : before.inARow() + 1,
                 stateBytes,
                 file.size(),
-                before == null ? 0 : before.changedBytes() + file.size());
+                before == null ? 0 : before.changedBytes() + plainBytes,
+                before == null ? null : Objects.requireNonNullElse(before.whole(), before));
     }
 
     private void writeInt(int value) throws IOException {

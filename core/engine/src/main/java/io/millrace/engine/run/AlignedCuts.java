@@ -1,6 +1,5 @@
 package io.millrace.engine.run;
 
-import io.millrace.data.Limits;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Source;
 import io.millrace.engine.align.Cut;
@@ -37,9 +36,6 @@ final class AlignedCuts {
 
     /** A shorter wait for its own table is ordinary back-pressure, and is not reported. */
     private static final long UNREPORTED_HOLD_MILLIS = 5_000;
-
-    /** The parts of a step do not shrink with their output: a rank can emit its whole table for each, however small that is. */
-    private static final int PART_ROWS = 4 * Limits.EPOCH_ROWS;
 
     private final Graph graph;
     private final Timeline timeline;
@@ -162,7 +158,7 @@ final class AlignedCuts {
             goalSinceMillis = clock.millis();
             return null;
         }
-        SourceFeeds.Toward step = feeds.takeToward(cut, maxRows, PART_ROWS, this::logId);
+        SourceFeeds.Toward step = feeds.takeToward(cut, maxRows, this::logId);
         if (step == null) {
             abandonIfUnreachable(cut);
             return null;
@@ -316,6 +312,7 @@ final class AlignedCuts {
         if (!hasCaughtUp) {
             hasCaughtUp = true;
             feeds.changeInput(input -> input.setFirstLoad(false));
+            largeSteps.caughtUp();
             member.endCatchUp();
         }
     }

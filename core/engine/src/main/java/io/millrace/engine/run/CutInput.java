@@ -14,29 +14,36 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the input of a {@link Cut} from the queues of a pipeline's sources. Used under the lock of {@link SourceFeeds}. */
 final class CutInput {
 
     private static final long MIN_SPLIT_BYTES = 4L << 20;
-    private static final long MAX_PART_BYTES = 32L << 20;
+    private static final long FIRST_PART_BYTES = 16L << 20;
+
+    /** A rank or a share of a total emits its whole table for each part. So parts grow to this fraction of what the step has taken. */
+    private static final int PART_GROWTH_DIVISOR = 3;
 
     private final SortedMap<Integer, SourceFeed> feeds;
     private final long usualWholeBytes = Long.getLong("millrace.max-step-bytes", StepAdmission.MAX_STEP_BYTES);
 
-    /** What a divided step or a first load holds at a time. It is more than a small step, so that it needs its turn. */
-    private final long maxPartBytes = Math.min(
+    /** What a divided step or a first load holds at first. It is more than a small step, so that it needs its turn. */
+    private final long firstPartBytes = Math.min(
             usualWholeBytes,
             Math.max(
                     StepAdmission.SMALL_STEP_BYTES + Limits.BATCH_BYTES,
-                    Math.min(MAX_PART_BYTES, usualWholeBytes / 4)));
+                    Math.min(FIRST_PART_BYTES, usualWholeBytes / 4)));
 
     /** A step with more input is divided. */
     private long maxWholeBytes = usualWholeBytes;
 
     /** Less once a step has been divided, since nothing is gained by holding much of it then. */
     private long maxStepBytes = maxWholeBytes;
+
+    /** Of the parts of the current step. */
+    private long takenBytes;
 
     /**
      * What has been read ahead.
@@ -123,12 +130,16 @@ final class CutInput {
     }
 
     private boolean hasSpareBytes() {
-        return feeds.values().stream().mapToLong(SourceFeed::wantedBytes).sum() < maxStepBytes;
+        return wantedBytes() < maxStepBytes;
+    }
+
+    private long wantedBytes() {
+        return feeds.values().stream().mapToLong(SourceFeed::wantedBytes).sum();
     }
 
     /** The readers of a first load are told that it is incomplete, so it need not be one epoch.  */
     void setFirstLoad(boolean isFirstLoad) {
-        maxWholeBytes = isFirstLoad ? maxPartBytes : usualWholeBytes;
+        maxWholeBytes = isFirstLoad ? firstPartBytes : usualWholeBytes;
         maxStepBytes = maxWholeBytes;
     }
 
@@ -153,6 +164,7 @@ final class CutInput {
     }
 
     void wantNothing() {
+        takenBytes = 0;
         maxStepBytes = maxWholeBytes;
         feeds.values().forEach(feed -> feed.wanted.clear());
     }
@@ -181,11 +193,24 @@ final class CutInput {
         return take(splits, counts);
     }
 
-    /** An epoch's share of what is there up to the cut's limits. */
-    List<SourceFeeds.TakenBatch> takePart(Cut cut, int maxRows) {
-        maxStepBytes = maxPartBytes;
+    /** What is there up to the cut's limits, or a share of about a part if that is more. */
+    List<SourceFeeds.TakenBatch> takePart(Cut cut) {
         List<Split> splits = splits();
-        return take(splits, batchesToTake(splits, split -> split.queue().rowsOf(batchesWithin(cut, split)), maxRows));
+        Function<Split, int[]> rowsByBatch = split -> split.queue().rowsOf(batchesWithin(cut, split));
+        long rows = splits.stream()
+                .flatMapToInt(split -> IntStream.of(rowsByBatch.apply(split)))
+                .asLongStream()
+                .sum();
+        long bytes = wantedBytes();
+        int maxRows = bytes <= 2 * partBytes() ? Integer.MAX_VALUE : (int) (rows * partBytes() / bytes);
+        List<SourceFeeds.TakenBatch> taken = take(splits, batchesToTake(splits, rowsByBatch, maxRows));
+        takenBytes += bytes - wantedBytes();
+        maxStepBytes = partBytes();
+        return taken;
+    }
+
+    private long partBytes() {
+        return Math.max(firstPartBytes, Math.min(usualWholeBytes / 3, takenBytes / PART_GROWTH_DIVISOR));
     }
 
     private static int[] batchesToTake(List<Split> splits, Function<Split, int[]> rowsByBatch, int maxRows) {

@@ -104,7 +104,7 @@ public final class EpochLoop implements AutoCloseable {
         this.pacing = new SourcePacing(Pacer.OF_PROCESS, graph, settings);
         this.readers = new SourceReaders(graph, feeds, pacing);
         this.largeSteps = new LargeSteps(feeds, StepAdmission.OF_PROCESS.ticket(name, bytes -> dataflow.stateMemory()
-                .holdInput(bytes)));
+                .holdInput(bytes, !catchUp.isInSight())));
         this.cuts = new OrdinaryCuts(name, graph, feeds, pace, pacing, largeSteps, settings);
         this.counters = new LoopCounters(graph, feeds, committer, dataflow);
         this.loading = new TableLoading(graph, feeds, catchUp);

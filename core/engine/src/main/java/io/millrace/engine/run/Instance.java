@@ -56,6 +56,7 @@ final class Instance implements OperatorContext, Output {
     private long watermarkMillis = Watermarks.UNKNOWN;
     private long outputWatermarkMillis = Watermarks.UNKNOWN;
     private boolean isOpen;
+    private boolean holdsKeysOfEpoch;
     private boolean isIdle;
     private boolean isInputIdle;
     private boolean isActive;
@@ -155,6 +156,7 @@ final class Instance implements OperatorContext, Output {
         operator.open(this);
         isOpen = true;
         share.afterOpen();
+        holdsKeysOfEpoch = operator.holdsKeysOfEpoch();
         nextTimerMillis = operator.nextTimerMillis();
     }
 
@@ -309,7 +311,7 @@ final class Instance implements OperatorContext, Output {
     }
 
     private void takeRows() {
-        if (share.evictsOnlyBetweenEpochs() && pendingRows() > KeyRounds.KEYS && takeRowsInRounds()) {
+        if (holdsKeysOfEpoch && pendingRows() > KeyRounds.KEYS && takeRowsInRounds()) {
             return;
         }
         for (Pending pending : inbox) {

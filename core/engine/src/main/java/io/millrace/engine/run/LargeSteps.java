@@ -67,6 +67,10 @@ final class LargeSteps {
         }
     }
 
+    void caughtUp() {
+        ticket.caughtUp();
+    }
+
     /** The step or the replay is complete, or was given up. */
     void end() {
         progress = null;

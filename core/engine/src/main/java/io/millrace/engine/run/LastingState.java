@@ -55,6 +55,12 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     /** A snapshot that saves the replay of so many rows does not wait for a slot. */
     private static final long MANY_ROWS = 100_000;
 
+    /** During a load, snapshots are so many intervals apart. Each is outdated at once, and keeps files on the disk that merges replace. */
+    private static final int INTERVALS_DURING_LOAD = 30;
+
+    /** Nobody waits for the epochs of a load, and a snapshot that is spread over many of them saves little of a replay. */
+    private static final long LOAD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final StateSettings settings;
     private final Graph graph;
     private final Dataflow dataflow;
@@ -465,12 +471,19 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         dataflow.stateMemory().sweep(nowMillis);
         dataflow.stateMemory().relieve();
         if (nextSnapshotMillis == Long.MIN_VALUE) {
+            beganMillis = nowMillis;
             nextSnapshotMillis = nowMillis + settings.snapshotIntervalMillis();
         }
         if (isSnapshotRequested && snapshot == null) {
             isSnapshotRequested = false;
             nextSnapshotMillis = nowMillis;
             hasSlot = true;
+        }
+        if (!hasSlot
+                && isSnapshotDue(nowMillis)
+                && dataflow.stateMemory().rowCaches().isUnsettled()
+                && (nowMillis - beganMillis) / INTERVALS_DURING_LOAD < settings.snapshotIntervalMillis()) {
+            nextSnapshotMillis = nowMillis + Math.min(settings.snapshotIntervalMillis(), RowCaches.SWEEP_MILLIS);
         }
         if (slots != null && !hasSlot && rowsSinceSnapshot < MANY_ROWS && isSnapshotDue(nowMillis)) {
             hasSlot = true;
@@ -483,7 +496,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         }
         if (snapshot != null) {
             if (capture != null) {
-                captureMillis = nowMillis - beganMillis;
+                captureMillis = isLoading() ? 0 : nowMillis - beganMillis;
             }
             takeSome();
             boolean canContinue = capture != null && keeper.hasRoom(MAX_QUEUED_BYTES);
@@ -495,6 +508,10 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                 nextSnapshotMillis = nowMillis + Math.max(settings.snapshotIntervalMillis(), MIN_REST * captureMillis);
             }
         }
+    }
+
+    private boolean isLoading() {
+        return dataflow.stateMemory().rowCaches().isLoading();
     }
 
     private boolean isSnapshotDue(long nowMillis) {
@@ -528,7 +545,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         while (capture != null
                 && snapshot != null
                 && keeper.hasRoom(MAX_QUEUED_BYTES)
-                && settings.nanoTime().getAsLong() - beganNanos < PAUSE_NANOS) {
+                && settings.nanoTime().getAsLong() - beganNanos < (isLoading() ? LOAD_PAUSE_NANOS : PAUSE_NANOS)) {
             StateOutput part = capture.next(dataflow.epoch());
             if (part == null) {
                 capture = null;

@@ -35,6 +35,22 @@ final class RowCaches {
     private volatile boolean hasWork;
     private long nextSweepMillis = Long.MAX_VALUE;
     private int nextCache;
+    private volatile boolean isLoading;
+
+    boolean isLoading() {
+        return isLoading;
+    }
+
+    /** See {@link SharedStore#setLoading}. Between epochs. */
+    void setLoading(boolean newIsLoading) {
+        isLoading = newIsLoading;
+        caches.forEach(cache -> cache.announceLoad(cache.store()));
+    }
+
+    /** Whether a load runs, or its files are still to be replaced by shared ones. */
+    boolean isUnsettled() {
+        return isLoading || caches.stream().anyMatch(cache -> cache.awaitsMerge);
+    }
 
     /** Shares rows with the dataflows that have an equal scope. Called before anything is restored. */
     void shareWithin(Object newScope) {
@@ -53,9 +69,12 @@ final class RowCaches {
         Cache cache = new Cache(operator, cold);
         cold.openStoreWith(folder -> {
             Object within = scope;
-            return within == null
-                    ? ColdStore.in(folder)
-                    : SharedStores.ofProcess().open(List.of(within, table, id.shard()), columns, folder);
+            if (within == null) {
+                return ColdStore.in(folder);
+            }
+            SharedStore store = SharedStores.ofProcess().open(List.of(within, table, id.shard()), columns, folder);
+            cache.announceLoad(store);
+            return store;
         });
         caches.add(cache);
         return cache;
@@ -102,6 +121,7 @@ final class RowCaches {
         private long uncheckedRows;
         private long knownRows;
         private boolean hasGotRows;
+        private boolean awaitsMerge;
         // Rows that added no key: since the last sweep, and in the interval before.
         private long updates;
         private long earlierUpdates;
@@ -135,6 +155,14 @@ final class RowCaches {
 
         void release() {
             caches.remove(this);
+        }
+
+        private void announceLoad(@Nullable SharedStore store) {
+            if (store != null) {
+                store.setLoading(isLoading);
+                awaitsMerge |= isLoading;
+                hasWork = true;
+            }
         }
 
         private boolean isShared() {
@@ -174,6 +202,10 @@ final class RowCaches {
             updates = 0;
             long evicted = evictBeyond(cold.isUsed() && !hasGotRows ? 0 : IDLE_BYTES);
             SharedStore store = store();
+            if (awaitsMerge && store != null) {
+                awaitsMerge = isLoading || StepAdmission.OF_PROCESS.hasLoads() || !store.endLoads();
+                hasWork = true;
+            }
             // Many evicted rows wait for the next sweep, by which the other readers have evicted the same.
             if (hasGotRows || evicted > ROWS_PER_CHECK || (store != null && !store.settle())) {
                 hasWork = true;

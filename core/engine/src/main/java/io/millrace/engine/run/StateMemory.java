@@ -35,7 +35,10 @@ final class StateMemory implements AutoCloseable {
     /** Less is not worth a file, unless the budget is tiny. */
     private static final long MIN_EVICTED_BYTES = 1 << 18;
 
-    private static final int MIN_EVICTED_DIVISOR = 256;
+    /** A project has about a thousand instances, each of which may keep that much. */
+    private static final int MIN_EVICTED_DIVISOR = 4096;
+
+    private static final int MIN_BUDGET_BYTES = 256;
 
     /** The part of a pipeline that holds the input of a large step, and the rows that its epoch has spilled. */
     private static final String IN_FLIGHT = "rows in flight";
@@ -74,11 +77,12 @@ final class StateMemory implements AutoCloseable {
     }
 
     /** A large step holds so much input, for which state has to make room; 0 when it is over. Between epochs. */
-    void holdInput(long bytes) {
+    void holdInput(long bytes, boolean isCatchingUp) {
         inputBytes = bytes;
         if (isLoading != (bytes > 0)) {
             isLoading = bytes > 0;
             nodes.values().forEach(Node::updateWeight);
+            rowCaches.setLoading(isLoading && isCatchingUp);
         }
         reportInFlight();
     }
@@ -166,7 +170,7 @@ final class StateMemory implements AutoCloseable {
             node.close();
         }
         batches.close();
-        holdInput(0);
+        holdInput(0, false);
         folder.close();
     }
 
@@ -286,10 +290,6 @@ final class StateMemory implements AutoCloseable {
             eviction = operator.eviction();
         }
 
-        boolean evictsOnlyBetweenEpochs() {
-            return eviction == Operator.Eviction.BETWEEN_EPOCHS;
-        }
-
         void afterBatch(int rows) {
             if (cache != null) {
                 cache.afterBatch(rows);
@@ -313,7 +313,7 @@ final class StateMemory implements AutoCloseable {
             }
             if (eviction == Operator.Eviction.NEVER) {
                 return;
-            } else if (budget.limitBytes() < MIN_EVICTED_DIVISOR) { // nothing fits
+            } else if (budget.limitBytes() < MIN_BUDGET_BYTES) { // nothing fits
                 operator.evict(0);
                 cold.store().limitMemory(0);
             } else if (unmeasuredRows > bytes / BYTES_PER_UNMEASURED_ROW) {
@@ -346,7 +346,7 @@ final class StateMemory implements AutoCloseable {
                 return;
             }
             long storeBytes = cold.isUsed() ? cold.store().memoryBytes() : 0;
-            long minimum = Math.min(MIN_EVICTED_BYTES, limit / MIN_EVICTED_DIVISOR);
+            long minimum = Math.min(MIN_EVICTED_BYTES, 1 + limit / MIN_EVICTED_DIVISOR);
             long allowed = Math.min(node.allowedBytes(), limit);
             if (bytes - storeBytes > floorBytes + minimum) {
                 operator.evict(Math.min(0.5, 0.8 * allowed / node.bytes()));

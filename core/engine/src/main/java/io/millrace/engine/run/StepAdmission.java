@@ -24,11 +24,13 @@ final class StepAdmission {
     /** A step with no more input needs no reservation. */
     static final long SMALL_STEP_BYTES = 4L << 20;
 
+    private static final long HEAP_BYTES_PER_STEP = 256L << 20;
+
     static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** Beside two steps of the largest size, a smaller one still fits. */
     static final StepAdmission OF_PROCESS =
-            new StepAdmission(MAX_STEP_BYTES * 5 / 2, Runtime.getRuntime().availableProcessors() + 1, System::nanoTime);
+            new StepAdmission(MAX_STEP_BYTES * 5 / 2, maxStepsOfProcess(), System::nanoTime);
 
     private final long limitBytes;
     private final int maxSteps;
@@ -41,6 +43,13 @@ final class StepAdmission {
         this.limitBytes = limitBytes;
         this.maxSteps = maxSteps;
         this.clockNanos = clockNanos;
+    }
+
+    /** An epoch needs several times its input while it runs, which a small heap has for only two. */
+    private static int maxStepsOfProcess() {
+        Runtime runtime = Runtime.getRuntime();
+        return (int)
+                Math.max(2, Math.min(runtime.availableProcessors() + 1, runtime.maxMemory() / HEAP_BYTES_PER_STEP));
     }
 
     /** @param onHeld is told how much input the pipeline holds, on the thread that uses the ticket */
@@ -73,6 +82,12 @@ final class StepAdmission {
         return asking.isAdmitted;
     }
 
+    /** Whether a pipeline that has not caught up since its start runs a step, or waits for its turn. */
+    synchronized boolean hasLoads() {
+        long now = clockNanos.getAsLong();
+        return tickets.stream().anyMatch(ticket -> !ticket.hasCaughtUp && now - ticket.activeNanos < STANDSTILL_NANOS);
+    }
+
     private synchronized void remove(Ticket ticket) {
         tickets.remove(ticket);
         ticket.isAdmitted = false;
@@ -92,6 +107,7 @@ final class StepAdmission {
         private final String pipeline;
         private final LongConsumer onHeld;
         private boolean hasAsked;
+        private volatile boolean hasCaughtUp;
         private volatile long activeNanos;
 
         // Guarded by the admission.
@@ -119,6 +135,11 @@ final class StepAdmission {
         /** An epoch takes a part of the step. */
         void advance() {
             activeNanos = clockNanos.getAsLong();
+        }
+
+        /** Later steps are not loads. */
+        void caughtUp() {
+            hasCaughtUp = true;
         }
 
         /** The step is over. */
