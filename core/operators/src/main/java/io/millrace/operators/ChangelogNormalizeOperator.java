@@ -106,6 +106,15 @@ public final class ChangelogNormalizeOperator implements Spillable {
             advanceRemovedRows(batch, times, output);
         }
         int[] keys = rows.lookUp(batch);
+        if (filter == null
+                && !rows.expires()
+                && IntStream.range(0, size).allMatch(row -> Batch.isAddition(batch.rowKind(row)))) {
+            for (int row = 0; row < size; row++) {
+                rows.putLater(keys[row], row);
+            }
+            rows.putPending(batch);
+            return;
+        }
         for (int row = 0; row < size; row++) {
             if (passes[row] && Batch.isAddition(batch.rowKind(row))) {
                 rows.put(keys[row], batch, row);

@@ -3,6 +3,7 @@ package io.millrace.state;
 import io.millrace.data.ByteSearch;
 import io.millrace.data.BytesColumn;
 import io.millrace.data.Column;
+import io.millrace.spill.LengthPrefixed;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -10,7 +11,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Strings and binary values by slot, in pages of bytes. A slot has 8 bytes: where its value lies and, in the lower half, how
@@ -22,6 +25,8 @@ import org.apache.flink.table.types.logical.LogicalType;
  * are replaced all the time stays as large as it is. The holes of a size are a list: each holds, in its first unit, the place
  * of the next one plus one. Holes of values longer than {@link #MAX_HOLE_UNITS} are not listed. When more than half of all
  * bytes are holes, what is left is copied together.
+ *
+ * <p>While all values are UUIDs, they are in {@link UuidPages} instead. The first other value, or a caller that reads bytes in place, ends that.
  */
 public final class BytesStateColumn extends StateColumn {
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
@@ -36,10 +41,11 @@ public final class BytesStateColumn extends StateColumn {
     private static final int MAX_PAGES = (1 << (Integer.SIZE - PAGE_UNITS_BITS)) - 1;
 
     private static final int MAX_HOLE_UNITS = 256;
-    /** How many slots {@link #gather} looks back for, about. */
-    private static final int RECENT_SLOTS = 256;
 
     private static final int MIN_BYTES_TO_COMPACT = 64 << 10;
+
+    /** In a snapshot, in place of the first length. It is followed by {@link #hasUuid} behind its length (int), and two longs for each slot. */
+    private static final int UUIDS = -1;
 
     private byte[][] pages = new byte[1][0];
     /** Index of the last page, and how much of it is used. */
@@ -58,9 +64,16 @@ public final class BytesStateColumn extends StateColumn {
 
     private boolean hasValues;
 
+    /** Null unless all values so far were UUIDs. */
+    private @Nullable UuidPages uuids;
+
+    /** The slots that have one of these; the values of the others are empty. */
+    private BitSet hasUuid = new BitSet(0);
+
     /** The bytes in which a slot's value lies; valid until the next {@code set}. */
     public byte[] bytes(int slot) {
-        return pages[pageOf(location(slot))];
+        long location = location(slot);
+        return pages[pageOf(location)];
     }
 
     /** Where a slot's value begins in {@link #bytes}. */
@@ -73,7 +86,46 @@ public final class BytesStateColumn extends StateColumn {
     }
 
     private long location(int slot) {
+        if (uuids != null) {
+            expand(uuids);
+        }
         return hasValues ? locations.get(slot) : 0;
+    }
+
+    /** Stores the UUIDs as text, from now on. */
+    private void expand(UuidPages packed) {
+        uuids = null;
+        hasValues = true;
+        locations.ensureCapacity(capacity());
+        byte[] text = new byte[UuidPages.TEXT_BYTES];
+        for (int slot = hasUuid.nextSetBit(0); slot >= 0; slot = hasUuid.nextSetBit(slot + 1)) {
+            packed.print(slot, text, 0);
+            put(slot, text, 0, text.length);
+        }
+        hasUuid = new BitSet(0);
+    }
+
+    private UuidPages uuids() {
+        UuidPages packed = uuids;
+        if (packed == null) {
+            packed = new UuidPages();
+            packed.ensureCapacity(capacity());
+            uuids = packed;
+        }
+        return packed;
+    }
+
+    private boolean tryPutUuid(int slot, byte[] from, int start, int length) {
+        if (uuids == null && !UuidPages.hasShape(from, start, length)) {
+            return false;
+        }
+        UuidPages packed = uuids();
+        if (packed.trySet(slot, from, start, length)) {
+            hasUuid.set(slot);
+            return true;
+        }
+        expand(packed);
+        return false;
     }
 
     private static int pageOf(long location) {
@@ -98,6 +150,13 @@ public final class BytesStateColumn extends StateColumn {
 
     /** Makes a hole of a slot's value; its value is empty then. */
     private void discard(int slot) {
+        if (uuids != null) {
+            if (hasUuid.get(slot)) {
+                uuids.clear(slot);
+                hasUuid.clear(slot);
+            }
+            return;
+        }
         long location = location(slot);
         int units = unitsOf((int) location);
         if (units == 0) {
@@ -113,7 +172,7 @@ public final class BytesStateColumn extends StateColumn {
 
     /** Puts a value where there is room; the slot's value is empty so far. */
     private void put(int slot, byte[] from, int start, int length) {
-        if (length == 0) {
+        if (length == 0 || (!hasValues && tryPutUuid(slot, from, start, length))) {
             return;
         }
         if (!hasValues) {
@@ -242,6 +301,11 @@ public final class BytesStateColumn extends StateColumn {
 
     /** Whether a slot's value is that of a row; neither is null. */
     private boolean holds(int slot, BytesColumn other, int row) {
+        if (uuids != null) {
+            return hasUuid.get(slot)
+                    ? uuids.holds(slot, other.bytes(), other.start(row), other.length(row))
+                    : other.length(row) == 0;
+        }
         long location = location(slot);
         int length = (int) location;
         return length == other.length(row)
@@ -269,6 +333,9 @@ public final class BytesStateColumn extends StateColumn {
     /** A slot that is named again soon is copied once: the rows of a join often share theirs. */
     @Override
     public BytesColumn gather(int[] slots, int count) {
+        if (uuids != null) {
+            return gather(uuids, slots, count);
+        }
         long[] found = hasValues ? locations.gather(slots, count) : new long[count];
         int[] rows = firstRows(slots, count);
         int[] starts = new int[count];
@@ -292,24 +359,28 @@ public final class BytesStateColumn extends StateColumn {
         return BytesColumn.slices(gathered, starts, ends, gatherNulls(slots, count), count);
     }
 
-    /** For each row the row itself, or one before with the same slot. */
-    private static int[] firstRows(int[] slots, int count) {
-        int[] rows = new int[count];
-        int[] recent = new int[RECENT_SLOTS];
+    private BytesColumn gather(UuidPages packed, int[] slots, int count) {
+        byte[] text = new byte[Math.multiplyExact(count, UuidPages.TEXT_BYTES)];
+        int[] offsets = new int[count + 1];
+        int end = 0;
         for (int i = 0; i < count; i++) {
-            int hash = slots[i] & (RECENT_SLOTS - 1);
-            int row = recent[hash];
-            if (slots[row] != slots[i]) {
-                row = i;
-                recent[hash] = i;
+            if (hasUuid.get(slots[i])) {
+                packed.print(slots[i], text, end);
+                end += UuidPages.TEXT_BYTES;
             }
-            rows[i] = row;
+            offsets[i + 1] = end;
         }
-        return rows;
+        return new BytesColumn(text, offsets, gatherNulls(slots, count), count);
     }
 
     @Override
     void writeValues(int slots, SlotBits absent, LogicalType type, DataOutput out) throws IOException {
+        if (uuids != null && slots > 0) {
+            out.writeInt(UUIDS);
+            LengthPrefixed.write(hasUuid.toByteArray(), out);
+            uuids.write(slots, out);
+            return;
+        }
         int[] lengths = new int[IntPages.PAGE_SLOTS];
         for (int first = 0; first < slots; first += lengths.length) {
             int count = Math.min(lengths.length, slots - first);
@@ -339,6 +410,11 @@ public final class BytesStateColumn extends StateColumn {
         int[] lengths = new int[slots];
         for (int slot = 0; slot < slots; slot++) {
             lengths[slot] = in.readInt();
+            if (lengths[slot] == UUIDS) {
+                hasUuid = BitSet.valueOf(LengthPrefixed.read(in));
+                uuids().read(slots, in);
+                return;
+            }
         }
         for (int slot = 0; slot < slots; slot++) {
             int length = lengths[slot];
@@ -359,6 +435,8 @@ public final class BytesStateColumn extends StateColumn {
     void resize(int slots) {
         if (hasValues) {
             locations.ensureCapacity(slots);
+        } else if (uuids != null) {
+            uuids.ensureCapacity(slots);
         }
     }
 
@@ -368,6 +446,6 @@ public final class BytesStateColumn extends StateColumn {
         for (int i = 0; i <= page; i++) {
             bytes += pages[i].length;
         }
-        return bytes;
+        return bytes + (uuids == null ? 0 : uuids.sizeBytes() + hasUuid.size() / Byte.SIZE);
     }
 }

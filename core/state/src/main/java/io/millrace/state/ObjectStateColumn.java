@@ -10,7 +10,7 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
 
 /** Values of {@link ObjectColumn} by slot. */
-public final class ObjectStateColumn extends StateColumn {
+public sealed class ObjectStateColumn extends StateColumn permits TimestampStateColumn {
     private final @Nullable LogicalType type;
     private @Nullable Object[] values = {};
 
@@ -39,7 +39,7 @@ public final class ObjectStateColumn extends StateColumn {
 
     @Override
     public void setNull(int slot) {
-        values[slot] = null;
+        release(slot);
         super.setNull(slot);
     }
 

@@ -80,10 +80,7 @@ public final class RowCodec {
     private static void writeNumber(long value, RecordWriter out) {
         long bits = (value << 1) ^ (value >> 63);
         int length = (Long.SIZE - Long.numberOfLeadingZeros(bits) + 7) / Byte.SIZE;
-        out.writeByte(length + 1);
-        for (int shift = (length - 1) * Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-            out.writeByte((int) (bits >>> shift));
-        }
+        out.writeByte(length + 1).writeLowBytes(bits, length);
     }
 
     private void writeObject(int column, Object value, RecordWriter out) {

@@ -7,6 +7,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,9 @@ public abstract sealed class StateColumn
                 DoubleStateColumn,
                 BytesStateColumn,
                 ObjectStateColumn {
+    /** How many slots {@link #firstRows} looks back for, about. */
+    private static final int RECENT_SLOTS = 256;
+
     private final SlotBits nulls = new SlotBits();
     private int capacity;
 
@@ -32,7 +36,12 @@ public abstract sealed class StateColumn
             case FLOAT -> new FloatStateColumn();
             case DOUBLE -> new DoubleStateColumn();
             case BYTES -> new BytesStateColumn();
-            case OBJECT -> new ObjectStateColumn(type);
+            case OBJECT ->
+                type.isAnyOf(
+                                LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE,
+                                LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE)
+                        ? new TimestampStateColumn()
+                        : new ObjectStateColumn(type);
         };
     }
 
@@ -176,4 +185,20 @@ public abstract sealed class StateColumn
     abstract void resize(int slots);
 
     abstract long valueBytes();
+
+    /** For each row the row itself, or one before with the same slot. */
+    static int[] firstRows(int[] slots, int count) {
+        int[] rows = new int[count];
+        int[] recent = new int[Math.min(RECENT_SLOTS, 2 * Integer.highestOneBit(count))];
+        for (int i = 0; i < count; i++) {
+            int hash = slots[i] & (recent.length - 1);
+            int row = recent[hash];
+            if (slots[row] != slots[i]) {
+                row = i;
+                recent[hash] = i;
+            }
+            rows[i] = row;
+        }
+        return rows;
+    }
 }

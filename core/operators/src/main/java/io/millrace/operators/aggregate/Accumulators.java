@@ -56,6 +56,9 @@ abstract class Accumulators implements AutoCloseable {
     /** Puts a slot back into its initial state. */
     abstract void reset(int slot);
 
+    /** No group is in use right now, so they may take a smaller form. */
+    void compact() {}
+
     /**
      * Takes rows.
      *

@@ -507,4 +507,11 @@ public final class AggregateState implements AutoCloseable {
             each.restore(slotLimit, in);
         }
     }
+
+    /** See {@link Accumulators#compact}. */
+    void compact() {
+        for (Accumulators each : accumulators) {
+            each.compact();
+        }
+    }
 }

@@ -199,6 +199,7 @@ final class GroupChanges {
             emit(chunk, output);
         }
         touched.clear();
+        state.compact();
     }
 
     private void emit(Touched chunk, Output output) {
