@@ -10,6 +10,8 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -23,6 +25,10 @@ import java.util.stream.IntStream;
 final class SortedFrames {
     static final int NONE = -1;
     private static final int[] NO_GROUPS = {};
+
+    // When searches within a group are worth a PeerIndex.
+    private static final int LONG_SEARCH_ROWS = 64;
+    private static final int LONG_SEARCHES_PER_INDEX = 8;
 
     private final RowTable rows;
     private final SortOrder order;
@@ -44,6 +50,8 @@ final class SortedFrames {
     private int[] sizes = {};
 
     // What the present epoch did: empty between epochs.
+    private final Map<Integer, PeerIndex> peerIndexes = new TreeMap<>();
+    private int longSearches;
     private int[] firstDirty = {};
     private int[] dirtyCounts = {};
     private boolean[] isDirty = {};
@@ -187,17 +195,39 @@ final class SortedFrames {
         int index = firstNotBefore(partition, row);
         for (; index < size && order.compare(row, firstRows[lists[partition][index]]) == 0; index++) {
             int group = lists[partition][index];
-            int previous = NONE;
-            for (int slot = firstRows[group]; slot != NONE; slot = nexts[slot]) {
-                if (rows.rowEquals(slot, batch, allColumns, row)) {
-                    removed.row = slot;
-                    removed.group = group;
-                    removed.isGroupEmpty = unlink(partition, index, group, previous, slot);
-                    return;
+            PeerIndex peers = peerIndexes.isEmpty() ? null : peerIndexes.get(group);
+            int slot = peers == null ? NONE : peers.take(batch, row);
+            int previous = peers == null || slot == NONE ? NONE : peers.previous();
+            int passed = 0;
+            if (slot == NONE) {
+                for (slot = firstRows[group];
+                        slot != NONE && !rows.rowEquals(slot, batch, allColumns, row);
+                        slot = nexts[slot]) {
+                    previous = slot;
+                    passed++;
                 }
-                previous = slot;
+            }
+            if (slot != NONE) {
+                removed.row = slot;
+                removed.group = group;
+                removed.isGroupEmpty = unlink(partition, index, group, previous, slot);
+                if (passed > LONG_SEARCH_ROWS && ++longSearches % LONG_SEARCHES_PER_INDEX == 0) {
+                    peerIndexes.put(
+                            group,
+                            new PeerIndex(
+                                    rows,
+                                    IntStream.iterate(firstRows[group], each -> each != NONE, this::next)
+                                            .toArray()));
+                }
+                return;
             }
         }
+    }
+
+    /** All rows of the epoch have been added and removed. */
+    void dropIndexes() {
+        peerIndexes.clear();
+        longSearches = 0;
     }
 
     /** A row that was taken out, the group it was in, and whether this has no rows now. */

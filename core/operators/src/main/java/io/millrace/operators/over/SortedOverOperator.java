@@ -169,6 +169,7 @@ final class SortedOverOperator implements Spillable {
         if (touchedCount == 0) {
             return;
         }
+        frames.dropIndexes();
         emitWithGroups(removed, output);
         recompute(output);
         for (int i = 0; i < removed.count; i++) {

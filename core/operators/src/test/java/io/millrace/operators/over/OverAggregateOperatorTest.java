@@ -24,6 +24,7 @@ import io.millrace.testkit.TestRow;
 import io.millrace.testkit.TestRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.LocalZonedTimestampType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -251,6 +252,27 @@ class OverAggregateOperatorTest {
     }
 
     /** Enough rows in both orders that lists grow, shrink and are searched. */
+    @Test
+    void manyRowsOfOneSortKeyAreRetractedInAnyOrder() {
+        Random random = new Random(79);
+        List<TestRow> changes = new ArrayList<>();
+        List<Long> values = new ArrayList<>();
+        for (int i = 0; i < 450; i++) {
+            if (i < 200 || random.nextInt(4) == 0) {
+                values.add((long) random.nextInt(150));
+                changes.add(insert("a", values.get(values.size() - 1), 0L));
+            } else {
+                changes.add(TestRow.delete("a", values.remove(random.nextInt(values.size())), 0L));
+            }
+        }
+        long sum = values.stream().mapToLong(Long::longValue).sum();
+        byColumn(false, SUM)
+                .seeds(1)
+                .rows(0, changes)
+                .table(values.stream().map(value -> row("a", value, 0L, sum)).toArray(TestRow[]::new))
+                .verify();
+    }
+
     @Test
     void manyRowsGiveTheSumsOfTheirOrder() {
         List<TestRow> rows = new ArrayList<>();
