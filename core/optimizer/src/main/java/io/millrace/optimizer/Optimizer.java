@@ -8,6 +8,7 @@ import io.millrace.optimizer.pass.Decorrelation;
 import io.millrace.optimizer.pass.FilterPushdown;
 import io.millrace.optimizer.pass.JoinKeys;
 import io.millrace.optimizer.pass.JoinOrdering;
+import io.millrace.optimizer.pass.JsonFieldPushdown;
 import io.millrace.optimizer.pass.SetOperations;
 import io.millrace.optimizer.pass.SharedResults;
 import io.millrace.optimizer.pass.Simplification;
@@ -47,7 +48,10 @@ public final class Optimizer {
                 eachTree("order joins", new JoinOrdering(context)::apply),
                 eachTree("compute join keys", new JoinKeys(context)::apply),
                 prune,
-                simplify);
+                simplify,
+                eachTree(
+                        "extract JSON fields before joins",
+                        isRead ? UnaryOperator.identity() : new JsonFieldPushdown(context)::apply));
     }
 
     private static Pass eachTree(String name, UnaryOperator<LogicalNode> rewrite) {

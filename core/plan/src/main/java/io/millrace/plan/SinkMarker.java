@@ -12,6 +12,8 @@ public enum SinkMarker {
     /** The state was written with a NOT NULL check before the sink, so the graph keeps that operator even if it has no column to check. */
     KEEPS_NULL_CHECK("millrace.keeps-null-check"),
 
+    /** The key is unique after each epoch, and retractions are exact. So the engine folds an epoch's changes in place of keeping all rows. */
+    FOLDS_BY_KEY("millrace.folds-by-key"),
     /** Millrace's optimizer has made the plan. It runs as it is, without the corrections that Flink's plans get. */
     FINAL_PLAN("millrace.final-plan"),
     /** Only Flink's operators run the plan: Flink's optimizer has made it, or it has been adapted to them. The value says why. */

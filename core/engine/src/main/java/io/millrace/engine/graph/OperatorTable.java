@@ -16,6 +16,7 @@ import io.millrace.operators.LateRowLettersOperator;
 import io.millrace.operators.RowOrdinalsOperator;
 import io.millrace.operators.SinkConstraints;
 import io.millrace.operators.StructuredKeysOperator;
+import io.millrace.operators.UpsertFoldOperator;
 import io.millrace.operators.UpsertMaterializeOperator;
 import io.millrace.operators.WatermarkAssignerOperator;
 import io.millrace.operators.aggregate.GlobalGroupAggregateOperator;
@@ -446,7 +447,12 @@ final class OperatorTable {
                 SinkConstraints.operators(physical, upsertKey, settings, expressions, keepsNullCheck)) {
             operators.add(NamedFactory.of("Constraint", constraint));
         }
-        if (sink.requireUpsertMaterialize()) {
+        if (SinkMarker.FOLDS_BY_KEY.isOn(sink)) {
+            operators.add(new NamedFactory(
+                    "UpsertFold",
+                    UpsertFoldOperator.factory(input(sink, 0), primaryKey),
+                    new Routing.ByKey(primaryKey)));
+        } else if (sink.requireUpsertMaterialize()) {
             OperatorFactory materialize = CompactingMaterializeOperator.covers(sink)
                     ? CompactingMaterializeOperator.factory(sink, input(sink, 0), primaryKey)
                     : UpsertMaterializeOperator.factory(sink, input(sink, 0), primaryKey);

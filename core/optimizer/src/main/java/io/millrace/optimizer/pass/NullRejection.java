@@ -6,9 +6,11 @@ import static io.millrace.optimizer.logical.Scalars.operand;
 import static io.millrace.optimizer.logical.Scalars.operator;
 
 import io.millrace.optimizer.logical.Effects;
+import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.InputReference;
+import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.spec.JoinType;
 import java.util.Set;
 
@@ -16,6 +18,9 @@ import java.util.Set;
 final class NullRejection {
     private static final Set<String> STRICT =
             Set.of("+", "-", "*", "/", "NOT", "CAST", "LIKE", "UPPER", "LOWER", "ABS", "ONLY_VALUE");
+
+    private static final Set<String> ARITHMETIC =
+            Set.of("numericAdd", "numericSubtract", "numericMultiply", "numericDivide");
 
     private NullRejection() {}
 
@@ -50,7 +55,12 @@ final class NullRejection {
         boolean isStrict = isComparison(value)
                 || STRICT.contains(operator(value))
                 || value instanceof FieldAccess
-                || Effects.isTotalKernel(value);
+                || Effects.isTotalKernel(value)
+                || (value instanceof Call call
+                        && Kernel.of(call.function())
+                                .filter(kernel ->
+                                        ARITHMETIC.contains(kernel.method().getName()))
+                                .isPresent());
         return isStrict && children(value).stream().anyMatch(operand -> isNull(operand, nulls));
     }
 }

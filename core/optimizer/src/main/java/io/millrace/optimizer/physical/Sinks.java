@@ -5,15 +5,21 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Lists.zip;
 
+import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.InsertNode;
+import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.Keys;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.optimizer.logical.LookupJoinNode;
 import io.millrace.optimizer.logical.PlanningException;
+import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.SharedNode;
+import io.millrace.optimizer.logical.UpsertNode;
+import io.millrace.optimizer.logical.WatermarkNode;
 import io.millrace.plan.Calc;
 import io.millrace.plan.Sink;
 import io.millrace.plan.SinkMarker;
@@ -23,6 +29,7 @@ import io.millrace.plan.spec.Distribution;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +61,7 @@ final class Sinks {
             Encoding encoding,
             ChangelogMode changes,
             boolean materializes,
+            boolean folds,
             @Nullable List<Integer> inputKey) {}
 
     /** Inserts that deliver to one table in the same way share a sink. */
@@ -117,7 +125,38 @@ final class Sinks {
                 .min(Comparator.<List<Integer>>comparingInt(List::size)
                         .thenComparing(Columns::toArray, Arrays::compare))
                 .orElse(null);
-        return new Delivery(encoding, traits.mode(encoding), materializes, inputKey);
+        return new Delivery(
+                encoding, traits.mode(encoding), materializes, materializes && !isInOrder && canFold(node), inputKey);
+    }
+
+    /** See {@link SinkMarker#FOLDS_BY_KEY}. */
+    private boolean canFold(InsertNode node) {
+        InsertNode.Target target = node.target();
+        return target.isMaintained()
+                && (target.onConflict() == null || target.onConflict().equals("DEDUPLICATE"))
+                && settings.get(ExecutionConfigOptions.IDLE_STATE_RETENTION).isZero()
+                && Keys.of(node.input()).areIn(Column.ids(map(target.key(), node.operands()::get)))
+                && isExact(node.input(), new HashSet<>());
+    }
+
+    /** Whether its keys do not rest on a declaration alone, and each retraction repeats its row. */
+    private boolean isExact(LogicalNode node, Set<Object> visited) {
+        if (!node.expressions().stream().allMatch(lowering.context.effects()::isImmutable)) {
+            return false;
+        } else if (node instanceof UpsertNode) {
+            return true;
+        } else if (node instanceof ScanNode scan) {
+            return scan.primaryKey().isEmpty() && scan.source().changes().containsOnly(RowKind.INSERT);
+        } else if (node instanceof SharedNode shared) {
+            return !visited.add(shared.definition())
+                    || isExact(shared.definition().root(), visited);
+        }
+        boolean keepsExactness = node instanceof ProjectNode
+                || node instanceof FilterNode
+                || node instanceof WatermarkNode
+                || (node instanceof AggregateNode aggregate && aggregate.ttlMillis() == null)
+                || (node instanceof JoinNode join && join.ttlMillis().isEmpty());
+        return keepsExactness && node.inputs().stream().allMatch(input -> isExact(input, visited));
     }
 
     private RowStream sink(InsertNode.Target target, RowStream input, Delivery delivery) {
@@ -140,6 +179,9 @@ final class Sinks {
                 .describe("fields", target.names());
         if (delivery.materializes) {
             sink.state("sinkMaterializeState", null).describe("upsertMaterialize", true);
+        }
+        if (delivery.folds) {
+            sink.marked(SinkMarker.FOLDS_BY_KEY.key());
         }
 
         return sink.build(
