@@ -110,6 +110,8 @@ final class BrokerSettings {
         settings.put("log.cleaner.io.buffer.load.factor", "0.75");
         // After a crash the newest segment of each partition is read as a whole before anybody can use it.
         settings.put("log.segment.bytes", Integer.toString(128 << 20));
+        // A compacted log takes its space twice until then. Kafka's minute only protects fetches that are being sent.
+        settings.put("log.segment.delete.delay.ms", "10000");
         // A read finds its offset by reading the header of each batch since the last index entry, a system call for
         // each.
         settings.put("log.index.interval.bytes", "1024");

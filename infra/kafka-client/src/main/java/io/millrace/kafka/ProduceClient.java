@@ -170,7 +170,7 @@ public final class ProduceClient {
     /**
      * Adds a batch to the transaction, which it begins if necessary. It waits while too many batches are unacknowledged.
      *
-     * @param batch uncompressed, with offsets from 0; its header is changed
+     * @param batch with offsets from 0; its header is changed
      */
     public void send(TopicPartition partition, byte[] batch, Listener listener) {
         run(false, deadline -> {

@@ -5,12 +5,15 @@ import io.millrace.connect.records.RecordBatchWriter;
 import io.millrace.connect.records.RecordEncoder;
 import io.millrace.connect.records.WrittenRows;
 import io.millrace.data.Batch;
+import io.millrace.data.Limits;
+import io.millrace.kafka.BatchHeaders;
 import io.millrace.kafka.EpochHeaders;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProduceClient;
 import io.millrace.kafka.ProducerProfile;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +23,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +38,9 @@ final class BatchProducer implements TransactionalProducer {
     /** Each batch takes a request. This is just below what brokers accept and consumers fetch by default. */
     private static final int MAX_BATCH_BYTES = 1_000_000;
 
+    /** A reader decompresses a batch as a whole, and decodes it from the processor's cache. */
+    private static final int MAX_COMPRESSED_BATCH_BYTES = 256 << 10;
+
     private static final int MIN_BATCH_BYTES = 16 << 10;
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
@@ -40,6 +48,13 @@ final class BatchProducer implements TransactionalProducer {
     private final BatchHandover handover;
     private final ByteSink key = new ByteSink();
     private final ByteSink value = new ByteSink();
+
+    /** Only for a stream's feeds, whose codec nobody has chosen. Their batches are not handed over. */
+    private final boolean compresses;
+
+    // Consecutive events often have the same headers.
+    private Header[] lastHeaders = {};
+    private byte[] encodedHeaders = RecordBatchWriter.headers();
 
     // Of the open transaction.
     private final Map<TopicPartition, OpenBatch> open = new LinkedHashMap<>();
@@ -50,6 +65,7 @@ final class BatchProducer implements TransactionalProducer {
 
     BatchProducer(KafkaClients clients, ClientProperties properties) {
         this.client = new ProduceClient(clients.settings(ProducerProfile.TRANSACTIONAL_SINK));
+        this.compresses = properties.compresses();
         this.handover = new BatchHandover(client, properties);
     }
 
@@ -63,9 +79,12 @@ final class BatchProducer implements TransactionalProducer {
         OpenBatch(TopicPartition partition) {
             this.partition = partition;
             int share = Math.max(MIN_BATCH_BYTES, OPEN_BYTES_PER_TOPIC / partitionCount(partition.topic()));
-            this.writer = new RecordBatchWriter(
-                    Math.min(Math.min(share, MAX_BATCH_BYTES), client.maxBatchBytes(partition.topic())));
-            handover.beforeWriting(partition);
+            this.writer = new RecordBatchWriter(Math.min(
+                    Math.min(share, compresses ? MAX_COMPRESSED_BATCH_BYTES : MAX_BATCH_BYTES),
+                    client.maxBatchBytes(partition.topic())));
+            if (!compresses) {
+                handover.beforeWriting(partition);
+            }
         }
 
         boolean tryAdd(long millis, @Nullable ByteSink recordKey, @Nullable ByteSink recordValue, byte[] headers) {
@@ -78,7 +97,7 @@ final class BatchProducer implements TransactionalProducer {
             if (records == 0) {
                 return;
             }
-            byte[] batch = writer.toByteArray();
+            byte[] batch = compresses ? BatchHeaders.compressed(writer.batches()) : writer.toByteArray();
             List<ProduceClient.Listener> waiting = List.copyOf(listeners);
             writer.clear();
             listeners.clear();
@@ -109,9 +128,11 @@ final class BatchProducer implements TransactionalProducer {
 
     private int partitionOf(String topic, byte @Nullable [] recordKey) {
         int count = partitionCount(topic);
-        return recordKey == null
-                ? turns.getOrDefault(topic, 0) % count
-                : BuiltInPartitioner.partitionForKey(recordKey, count);
+        return count == 1
+                ? 0
+                : recordKey == null
+                        ? turns.getOrDefault(topic, 0) % count
+                        : BuiltInPartitioner.partitionForKey(recordKey, count);
     }
 
     private OpenBatch batchOf(String topic, int partition) {
@@ -123,8 +144,15 @@ final class BatchProducer implements TransactionalProducer {
         OpenBatch batch = batchOf(
                 event.topic(), event.partition() == null ? partitionOf(event.topic(), event.key()) : event.partition());
         long millis = event.timestamp() == null ? System.currentTimeMillis() : event.timestamp();
-        byte[] headers = RecordBatchWriter.headers(event.headers().toArray());
-        while (!batch.tryAdd(millis, copy(event.key(), key), copy(event.value(), value), headers)) {
+        Header[] headers = event.headers().toArray();
+        if (!Arrays.equals(headers, lastHeaders)) {
+            lastHeaders = headers;
+            encodedHeaders = RecordBatchWriter.headers(headers);
+        }
+        if (compresses && StagedEvents.size(event) > Limits.MAX_EVENT_BYTES / 2) {
+            throw new RecordTooLargeException("only Kafka's producer checks the size of an event before compression");
+        }
+        while (!batch.tryAdd(millis, copy(event.key(), key), copy(event.value(), value), encodedHeaders)) {
             batch.send();
         }
         int index = batch.records - 1;

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the rows of a feed that lack a column which a reader needs; see {@link FeedStream#COLUMNS}. Belongs to one reader. */
 final class ColumnFilter {
@@ -20,6 +21,9 @@ final class ColumnFilter {
     /** The header changes only with a new copy. */
     private ByteBuffer lastHeader = ByteBuffer.allocate(0);
 
+    /** Of the first event with that header. The rows of a copy all have the same. */
+    private byte @Nullable [] allHeaders;
+
     private boolean wasComplete;
 
     ColumnFilter(List<String> needed) {
@@ -27,6 +31,9 @@ final class ColumnFilter {
     }
 
     boolean isComplete(Events events, int event) throws DecodeException {
+        if (allHeaders != null && events.hasEncodedHeaders(event, allHeaders)) {
+            return wasComplete;
+        }
         ByteBuffer header = events.header(event, HEADER);
         if (header != null && !header.equals(lastHeader)) {
             byte[] json = new byte[header.remaining()];
@@ -37,6 +44,7 @@ final class ColumnFilter {
                 throw new DecodeException("header '" + FeedStream.COLUMNS + "' is not a JSON array of names");
             }
             lastHeader = ByteBuffer.wrap(json);
+            allHeaders = events.encodedHeaders(event);
         }
         return header == null || wasComplete;
     }

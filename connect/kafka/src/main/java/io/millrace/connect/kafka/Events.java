@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.connect.records.RecordBatchWriter;
 import io.millrace.connect.records.WrittenRows;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.RecordBatches;
@@ -143,6 +144,22 @@ final class Events {
         }
         Header header = parsed.lastHeader(new String(name, StandardCharsets.UTF_8));
         return header == null || header.value() == null ? null : ByteBuffer.wrap(header.value());
+    }
+
+    /** The bytes of all its headers; null if a consumer has parsed them. */
+    byte @Nullable [] encodedHeaders(int event) {
+        return all.headers[first + event] == null
+                ? RecordBatchWriter.headers(headers(event).toArray())
+                : null;
+    }
+
+    /** Whether these are its {@link #encodedHeaders}. */
+    boolean hasEncodedHeaders(int event, byte[] encoded) {
+        byte[] array = valueArray(event);
+        int start = valueStart(event) + Math.max(0, valueSize(event));
+        return all.headers[first + event] == null
+                && encoded.length <= array.length - start
+                && Arrays.equals(array, start, start + encoded.length, encoded, 0, encoded.length);
     }
 
     /** The rows that an event was encoded from, if this process has written it and still has them; else null. */

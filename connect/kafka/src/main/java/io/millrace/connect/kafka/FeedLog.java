@@ -49,8 +49,7 @@ final class FeedLog implements FeedOutput, AutoCloseable {
                 .getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
                 .contains("compact");
         // The rows of a database repeat their column names and headers, and are kept for good.
-        ClientProperties ofWriter = feed.stream() == null ? properties : properties.withDefaultCompression("lz4");
-        this.writer = new FeedWriter(feed.writer(), table, isKeyed, ofWriter);
+        this.writer = new FeedWriter(feed.writer(), table, isKeyed, properties, feed.stream() != null);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.ProduceClient;
 import io.millrace.spill.MemoryBudget;
 import io.millrace.spill.SpillingMap;
 import java.nio.ByteBuffer;
@@ -26,6 +27,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,20 +59,32 @@ final class FeedWriter implements AutoCloseable {
     private volatile boolean hasWrittenEvents;
     private long writes;
 
+    // Consecutive events often have the same headers.
+    private Map<String, String> lastTexts = Map.of();
+    private List<Header> lastHeaders = List.of();
+
     /**
      * @param name of the feed's topic, or of the stream
      * @param table for messages
+     * @param compresses unless the properties say otherwise
      */
-    FeedWriter(String name, String table, boolean isKeyed, ClientProperties properties) {
+    FeedWriter(String name, String table, boolean isKeyed, ClientProperties given, boolean compresses) {
         this.name = name;
         this.table = table;
         this.isKeyed = isKeyed;
-        this.properties = properties;
+        this.properties = compresses ? given.withDefaultCompression("lz4") : given;
         this.retries = BrokerRetries.whileWriting(properties, table);
         String writer = "millrace-feed-" + name;
         this.transactions = new Transactions(properties, writer, LINEAGE, retries);
         this.written = new TransactionalTable(
-                table, writer, new EpochMarkers(properties, retries, writer), new Refusals(properties, table));
+                table,
+                writer,
+                new EpochMarkers(properties, retries, writer),
+                new Refusals(properties, table),
+                false,
+                null,
+                null,
+                compresses && given.given().keySet().stream().allMatch(ProduceClient::follows));
         this.deadLetters = new DeadLetterTopic(properties.bootstrapServers(), "feed of " + table);
     }
 
@@ -157,11 +172,14 @@ final class FeedWriter implements AutoCloseable {
         return ends;
     }
 
-    private static ProducerRecord<byte[], byte[]> record(String topic, FeedEvent event, long nowMillis) {
+    private ProducerRecord<byte[], byte[]> record(String topic, FeedEvent event, long nowMillis) {
         long millis = event.timestampMillis() > nowMillis + MAX_AHEAD_MILLIS ? nowMillis : event.timestampMillis();
-        ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, null, millis, event.key(), event.value());
-        event.headers().forEach((header, text) -> record.headers().add(header, bytes(text)));
-        return record;
+        if (!event.headers().equals(lastTexts)) {
+            lastTexts = event.headers();
+            lastHeaders = new ArrayList<>();
+            lastTexts.forEach((header, text) -> lastHeaders.add(new RecordHeader(header, bytes(text))));
+        }
+        return new ProducerRecord<>(topic, null, millis, event.key(), event.value(), lastHeaders);
     }
 
     private Map<TopicPartition, Long> commit(List<ProducerRecord<byte[], byte[]>> records) throws InterruptedException {

@@ -173,10 +173,13 @@ final class SharedTail {
         memory.add(-chunkBytes.remove());
     }
 
+    /** A reader that is far behind, such as one whose load is queued, will not get to the chunk before it is dropped. */
     private boolean isPassed(Chunk chunk) {
         for (Map.Entry<TopicPartition, Part> part : chunk.parts().entrySet()) {
             for (Map<TopicPartition, Long> positions : positionsOfReaders.values()) {
-                if (positions.getOrDefault(part.getKey(), 0L) < part.getValue().to()) {
+                long position = positions.getOrDefault(part.getKey(), 0L);
+                if (position < part.getValue().to()
+                        && position >= part.getValue().from() - MAX_LEAD) {
                     return false;
                 }
             }

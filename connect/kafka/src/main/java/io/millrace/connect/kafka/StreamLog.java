@@ -239,7 +239,7 @@ final class StreamLog implements FeedStream, AutoCloseable {
         if (former == null || !hasTopic.test(read(former))) {
             return null;
         }
-        try (FeedWriter fence = new FeedWriter(former, topic, true, writer.properties())) {
+        try (FeedWriter fence = new FeedWriter(former, topic, true, writer.properties(), false)) {
             fence.takeOver();
         }
         try (TopicDirectory directory = writer.topics()) {

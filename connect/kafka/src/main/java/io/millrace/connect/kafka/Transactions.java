@@ -66,6 +66,9 @@ final class Transactions implements AutoCloseable {
     /** After its own transaction has failed, a pipeline stays out of shared ones for this time. */
     private static final long ISOLATION_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A transaction of this size is worth the change to a {@link BatchProducer}. */
+    private static final int MIN_EVENTS_TO_RECONNECT = 1_000;
+
     private final ClientProperties properties;
     private final String transactionalId;
     private final String lineage;
@@ -147,7 +150,11 @@ final class Transactions implements AutoCloseable {
     /** Commits events, in order, and for each table the number of the last epoch that they belong to. Returns what {@link #committed} does. The caller releases the parts. */
     EpochHeader commit(List<TransactionPart> content) throws InterruptedException {
         if (producer instanceof RecordProducer && wantsBatches()) {
-            disconnectIfShared();
+            if (sharedPrefix == null && content.get(0).eventCount() >= MIN_EVENTS_TO_RECONNECT) {
+                disconnect();
+            } else {
+                disconnectIfShared();
+            }
         }
         retries.retry(() -> {
             while (!wasCommitted(content) && !tryCommit(content)) {
