@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BytesColumnBuilder extends ColumnBuilder {
     private static final int INITIAL_BYTES = 256;
+    private static final int MAX_SPARE_BYTES = 64 << 10;
     private static final int SHORT_BYTES = 2 * Long.BYTES;
 
     /** The values, or what they are chosen from. */
@@ -179,7 +180,10 @@ public final class BytesColumnBuilder extends ColumnBuilder {
     public Column build() {
         BytesColumn column;
         if (starts == null) {
-            column = new BytesColumn(bytes, offsets, takeNulls(), size);
+            // Queues count only the values, so a short batch must not keep the array that was made for a long one.
+            boolean isOversized = bytes.length - offsets[size] > Math.max(MAX_SPARE_BYTES, offsets[size] / 4);
+            column = new BytesColumn(
+                    isOversized ? Arrays.copyOf(bytes, offsets[size]) : bytes, offsets, takeNulls(), size);
             expectedBytes = Math.max(INITIAL_BYTES, nextCapacity(lastBytes, offsets[size]));
             lastBytes = offsets[size];
         } else {
