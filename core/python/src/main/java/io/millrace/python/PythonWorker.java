@@ -9,6 +9,7 @@ import io.millrace.base.FileTrees;
 import io.millrace.base.Json;
 import io.millrace.base.Threads;
 import io.millrace.base.WorkFolder;
+import io.millrace.spill.ContainerMemory;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -42,6 +44,10 @@ final class PythonWorker implements AutoCloseable {
     private static final byte[] GREETING = "\nmillrace worker 1\n".getBytes(UTF_8);
     private static final int MAX_REPLY_BYTES = 128 << 20;
     private static final int MAX_LOG_LINE_BYTES = 2_000;
+
+    /** A smaller worker is not the reason for a full container. */
+    private static final long MIN_STOPPED_BYTES = 64L << 20;
+
     private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d+)");
 
     private final PythonModule module;
@@ -207,6 +213,24 @@ final class PythonWorker implements AutoCloseable {
             }
         } catch (IOException | NumberFormatException e) {
             return 0; // it has just ended
+        }
+    }
+
+    /** Stops the largest worker if they all take more than the container has left. The kernel would kill the server. */
+    static void enforce(ContainerMemory container, List<PythonWorker> all) {
+        TreeMap<Long, PythonWorker> bySize = new TreeMap<>();
+        long totalBytes = 0;
+        for (PythonWorker worker : all) {
+            long bytes = worker.isAlive() ? ContainerMemory.privateBytes(worker.process.toHandle()) : 0;
+            bySize.put(bytes, worker);
+            totalBytes += bytes;
+        }
+        if (totalBytes > container.bytesForChildren() && bySize.higherKey(MIN_STOPPED_BYTES) != null) {
+            bySize.lastEntry()
+                    .getValue()
+                    .kill("used " + (bySize.lastKey() >> 20) + " MB when the container's "
+                            + (container.limitBytes() >> 20)
+                            + " MB were nearly full; raise that limit, or lower the heap");
         }
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.spill.ContainerMemory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WorkerPool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
+    private static final ContainerMemory CONTAINER = ContainerMemory.ofProcess();
     private static final long CHECK_MILLIS = 100;
     private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long MAX_UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -153,6 +155,17 @@ final class WorkerPool implements AutoCloseable {
             running = List.copyOf(workers);
         }
         running.forEach(PythonWorker::enforceLimits);
+        if (CONTAINER.isLimited() && !running.isEmpty()) {
+            PythonWorker.enforce(CONTAINER, allWorkers());
+        }
+    }
+
+    private static List<PythonWorker> allWorkers() {
+        synchronized (POOLS) {
+            return POOLS.values().stream()
+                    .flatMap(pool -> pool.workers.stream())
+                    .toList();
+        }
     }
 
     @Override

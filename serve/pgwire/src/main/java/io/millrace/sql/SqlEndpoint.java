@@ -4,6 +4,7 @@ import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.http.SqlQueries;
 import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.spill.ContainerMemory;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.Pace;
 import io.millrace.sql.edit.ProjectEdits;
@@ -52,7 +53,7 @@ public final class SqlEndpoint implements AutoCloseable {
         return new SqlEndpoint(
                 address,
                 tables,
-                Runtime.getRuntime().maxMemory() / 4,
+                ContainerMemory.ofProcess().queryBytes(),
                 socket -> address.trusts(socket.getInetAddress()),
                 edits,
                 acls);
