@@ -70,6 +70,7 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     private final Liveness.Watch liveness = new Liveness.Watch("follows the SQL files");
     private final Notices notices;
+    private final CatchUpReport catchUp;
     private final RemotePipelines elsewhere;
     private final Map<String, Supervisor> supervisors = new ConcurrentSkipListMap<>();
     private Map<String, List<PlannedTable>> shownElsewhere = Map.of();
@@ -124,6 +125,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     /** @param elsewhere pipelines of the folder that run on other machines; closed with this */
     public Service(Notices notices, RemotePipelines elsewhere) {
         this.notices = notices;
+        this.catchUp = new CatchUpReport(notices);
         this.elsewhere = elsewhere;
         this.steps = new RetriedSteps(notices, System::nanoTime);
     }
@@ -358,6 +360,10 @@ public final class Service implements PipelineControl, AutoCloseable {
                             System.currentTimeMillis(),
                             System.nanoTime()));
         }
+        steps.attempt(
+                "report progress",
+                () -> catchUp.look(
+                        () -> CatchUpReport.Loading.of(statuses()), TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
         steps.attempt("update the editable tables", factory.editable()::update);
         takeUp(factory.plans().catalog());
         Map<String, String> notes = files.notes();
