@@ -22,7 +22,7 @@ INSERT INTO customers SELECT md5('c' || i)::uuid, 'customer' || i || '@example.c
 FROM generate_series(1, ${customers}) i;
 INSERT INTO orders SELECT md5('o' || i)::uuid, i, md5('c' || 1 + floor(random() * ${customers}))::uuid,
   (ARRAY['open', 'paid', 'shipped', 'shipped', 'shipped'])[1 + i % 5],
-  date_trunc('second', timestamptz '2024-01-01 00:00+00' + interval '730 days' * i / ${orders}), 5 - 100 * ln(1 - random()),
+  date_trunc('second', timestamptz '2024-01-01 00:00+00' + interval '730 days' * (i::float8 / ${orders})), 5 - 100 * ln(1 - random()),
   jsonb_build_object('street', md5('s' || i), 'city', 'City ' || i % 999, 'carrier', 'Carrier ' || i % 4, 'label', repeat(md5('l' || i), 8)),
   repeat(md5('n' || i), 8)
 FROM generate_series(1, ${orders}) i;
