@@ -19,6 +19,7 @@ import io.millrace.testkit.MemorySink;
 import io.millrace.testkit.MemorySource;
 import io.millrace.testkit.TestRow;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +42,8 @@ class AlignmentTest {
                         assigner(2, 0),
                         assigner(3, 1),
                         new GraphNode.SinkNode(4, 5, "Sink", "all", sink, List.of(fromFast, fromSlow))),
-                OnError.DEAD_LETTER);
+                OnError.DEAD_LETTER,
+                Map.of());
         try (NativePipeline pipeline = NativePipeline.start("test", graph, PipelineSettings.of(2, letters -> {}))) {
             slow.append("slow", TestRow.row("slow", 1L));
             sink.awaitRows(1, Await.LIMIT);

@@ -80,7 +80,8 @@ class FailingRowsTest {
                                 "shares",
                                 sink,
                                 List.of(new GraphEdge(2, 3, 0, 0, new Routing.Forward())))),
-                onError);
+                onError,
+                Map.of());
     }
 
     private void run(Graph graph) throws InterruptedException {

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.types.logical.RowType;
@@ -102,7 +103,8 @@ class IdleReplayTest {
                                 2, 3, "RunningCounts", RunningCounts::new, 1, after(1, new Routing.ByKey(new int[] {0
                                 }))),
                         new GraphNode.SinkNode(3, 4, "Sink", "counts", to, after(2, new Routing.Forward()))),
-                OnError.DEAD_LETTER);
+                OnError.DEAD_LETTER,
+                Map.of());
         // The clock of snapshots stands still, so the restart replays the epochs.
         StateSettings state = new StateSettings(StateFolder.open(folder, "words"), IDLE_MILLIS, () -> 0, false);
         return NativePipeline.start(

@@ -110,7 +110,8 @@ class TableLoadingTest {
                                 "joined",
                                 sink,
                                 List.of(new GraphEdge(1, 2, 0, 0, new Routing.Forward())))),
-                OnError.DEAD_LETTER);
+                OnError.DEAD_LETTER,
+                Map.of());
         PipelineSettings settings = new PipelineSettings(1, 1, letters -> {}, () -> now)
                 .withState(new StateSettings(StateFolder.open(folder, "words"), 3_600_000));
         return NativePipeline.start("words", graph, settings);

@@ -71,7 +71,7 @@ class TableReplacementTest {
             StateSettings state = new StateSettings(StateFolder.open(folder.resolve(name), "words"), snapshotMillis);
             return NativePipeline.start(
                     name,
-                    new Graph(nodes, unkeyed.onError()),
+                    new Graph(nodes, unkeyed.onError(), Map.of()),
                     new PipelineSettings(1, 1, letters -> {}, InstantSource.system())
                             .withState(isBeside ? state.besideAnother() : state));
         }

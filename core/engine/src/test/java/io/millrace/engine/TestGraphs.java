@@ -17,6 +17,7 @@ import io.millrace.plan.OnError;
 import io.millrace.testkit.TestRows;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.apache.flink.table.types.logical.RowType;
 
 /** A graph with an exchange: words from a source, counted by key, to a sink. */
@@ -51,7 +52,8 @@ public final class TestGraphs {
                                 "counts",
                                 sink,
                                 List.of(new GraphEdge(2, 3, 0, 0, new Routing.Forward())))),
-                OnError.DEAD_LETTER);
+                OnError.DEAD_LETTER,
+                Map.of());
     }
 
     /** Emits what it gets. */
@@ -110,6 +112,7 @@ public final class TestGraphs {
                                 "counts",
                                 sink,
                                 List.of(new GraphEdge(1, 2, 0, 0, new Routing.Forward())))),
-                OnError.DEAD_LETTER);
+                OnError.DEAD_LETTER,
+                Map.of());
     }
 }

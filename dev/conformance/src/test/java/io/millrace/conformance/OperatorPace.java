@@ -12,6 +12,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ final class OperatorPace {
         for (GraphNode node : graph.nodes()) {
             nodes.add(node instanceof GraphNode.OperatorNode operator ? paced(operator) : node);
         }
-        return new Graph(nodes, graph.onError());
+        return new Graph(nodes, graph.onError(), Map.of());
     }
 
     private GraphNode paced(GraphNode.OperatorNode node) {

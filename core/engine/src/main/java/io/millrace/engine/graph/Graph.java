@@ -30,11 +30,6 @@ public final class Graph {
     private final OnError onError;
     private final Map<Integer, LeftOutRule> leftOutRules;
 
-    /** A graph that does not count the rows that it leaves out. */
-    public Graph(List<GraphNode> nodes, OnError onError) {
-        this(nodes, onError, Map.of());
-    }
-
     /** @param leftOutRules by node */
     public Graph(List<GraphNode> nodes, OnError onError, Map<Integer, LeftOutRule> leftOutRules) {
         this.leftOutRules = Map.copyOf(leftOutRules);
@@ -87,25 +82,16 @@ public final class Graph {
                             node.inputs(),
                             node.rows()));
         }
-        return new Graph(others, onError, leftOutRules);
+        return withNodes(others);
     }
 
     /** The same operators and edges behind other sources. */
     public Graph withSources(Function<GraphNode.SourceNode, Source> sourceOf) {
         List<GraphNode> others = new ArrayList<>(nodes);
         for (GraphNode.SourceNode node : sources()) {
-            others.set(
-                    node.index(),
-                    new GraphNode.SourceNode(
-                            node.index(),
-                            node.planNodeId(),
-                            node.name(),
-                            node.table(),
-                            sourceOf.apply(node),
-                            node.alignment(),
-                            node.isBounded()));
+            others.set(node.index(), node.with(sourceOf.apply(node), node.isBounded()));
         }
-        return new Graph(others, onError, leftOutRules);
+        return withNodes(others);
     }
 
     /** Lets sinks with a common destination share their transactions; see {@link Sink#join}. Called once, before they are opened. */

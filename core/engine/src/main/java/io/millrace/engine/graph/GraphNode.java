@@ -35,6 +35,9 @@ public sealed interface GraphNode {
             @Nullable WatermarkAlignment alignment,
             boolean isBounded)
             implements GraphNode {
+        public SourceNode with(Source other, boolean isOtherBounded) {
+            return new SourceNode(index, planNodeId, name, table, other, alignment, isOtherBounded);
+        }
 
         /** One that is not known to end. */
         public SourceNode(

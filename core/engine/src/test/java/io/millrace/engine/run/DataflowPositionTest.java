@@ -9,11 +9,12 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The first part of a snapshot says how many shards the state has. */
 class DataflowPositionTest {
-    private static final Graph GRAPH = new Graph(List.of(), OnError.DEAD_LETTER);
+    private static final Graph GRAPH = new Graph(List.of(), OnError.DEAD_LETTER, Map.of());
     private static final String KEY = "ab".repeat(RandomKey.BYTES);
     private static final String UNSPLIT = "01" + "0000000000000007" + "0000000000000009" + KEY + "00000000";
 

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -161,7 +162,8 @@ class LargeEpochsTest {
                                 Stream.of(new GraphNode.SourceNode(0, 0, "Source", "t", source, null)),
                                 Stream.of(operators))
                         .toList(),
-                OnError.FAIL);
+                OnError.FAIL,
+                Map.of());
     }
 
     private record Passing(Consumer<Batch> observer) implements StatelessOperator {

@@ -66,7 +66,7 @@ enum SimulatedProgram {
             List<GraphEdge> input = List.of(new GraphEdge(last, index, 0, 0, new Routing.Forward()));
             nodes.add(new GraphNode.SinkNode(index, index + 1, "Sink", "topic-" + index, sink, input));
         }
-        return new Graph(nodes, OnError.FAIL);
+        return new Graph(nodes, OnError.FAIL, Map.of());
     }
 
     private static void add(List<GraphNode> nodes, OperatorFactory operator, List<GraphEdge> inputs) {

@@ -126,7 +126,7 @@ class TruncationTest {
                 new GraphNode.SourceNode(0, 0, "Source", "t", new MemorySource(TYPE, "a"), null),
                 new GraphNode.OperatorNode(1, 1, "Rows", rows, 1, List.of(byId)),
                 new GraphNode.OperatorNode(2, 2, "Recorder", Recorder::new, 1, List.of(forward)));
-        return new Dataflow("test", new Graph(nodes, OnError.FAIL), 1);
+        return new Dataflow("test", new Graph(nodes, OnError.FAIL, Map.of()), 1);
     }
 
     private final class Recorder implements StatelessOperator {

@@ -146,16 +146,7 @@ public final class QueryScan implements Scannable.Scan {
         for (GraphNode.SourceNode node : graph.sources()) {
             if (query.sources().stream().anyMatch(table -> table.name().equals(node.table()) && traits.isFed(table))) {
                 awaitColumns(graph, node.source());
-                nodes.set(
-                        node.index(),
-                        new GraphNode.SourceNode(
-                                node.index(),
-                                node.planNodeId(),
-                                node.name(),
-                                node.table(),
-                                new Followed(node.source()),
-                                node.alignment(),
-                                true));
+                nodes.set(node.index(), node.with(new Followed(node.source()), true));
             }
         }
         return nodes.equals(graph.nodes()) ? graph : graph.withNodes(nodes);
