@@ -175,3 +175,9 @@ SELECT u.id, z1.* FROM u, LATERAL (SELECT u.flag, count(*) FROM t GROUP BY ROLLU
 SELECT u.id, z1.* FROM u LEFT JOIN LATERAL (SELECT NOT u.flag AS f, u.k + 1 AS k, count(*) FROM t WHERE u.k = 1 GROUP BY ROLLUP (u.flag, u.k + 1)) z1 ON true
 SELECT 1 AS z1 FROM (SELECT n FROM t ORDER BY id LIMIT 4) r ORDER BY 1 LIMIT 2 OFFSET 1
 SELECT z1.* FROM (SELECT DISTINCT k, flag FROM u) o, LATERAL (SELECT o.*, max(o.k + t.id), (SELECT o.k) AS inner_k FROM t GROUP BY CUBE (o.k, o.flag) HAVING o.flag IS NULL) z1
+
+-- Fields of documents above joins
+SELECT t.id, u.id AS other, t.doc ->> 'a' AS a, coalesce(u.doc -> 'b' ->> 'c', 'none') AS c FROM t JOIN u ON u.id = t.k JOIN e ON e.n = t.n
+SELECT t.id, t.doc #>> '{tags,0}' AS tag, coalesce(u.doc ->> 'a', 'none') AS a FROM t LEFT JOIN u ON u.id = t.k
+SELECT t.doc ->> 'a' AS a, count(u.doc -> 'tags' -> 0), max(t.doc ->> u.name) FROM t RIGHT JOIN u ON u.k = t.k GROUP BY 1
+SELECT id, doc -> 'tags' AS tags FROM t WHERE k NOT IN (SELECT id FROM u WHERE flag) AND n > 0.5 * (SELECT avg(n) FROM u)

@@ -41,7 +41,7 @@ public final class BlockCompression {
         }
     }
 
-    /** The block's checksum has to be verified first. The result has no array offset, and is valid until the next call. */
+    /** The block's checksum has to be verified first. The result is valid until the next call. */
     public ByteBuffer decompress(byte[] stored, int start, int end) {
         RecordReader in = new RecordReader(stored, start);
         int length = in.readSize();

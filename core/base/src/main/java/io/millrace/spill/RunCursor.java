@@ -106,9 +106,9 @@ final class RunCursor {
             bufferPosition = position;
         }
         ByteBuffer plain = file.entriesOf(buffer, (int) (position - bufferPosition), length, position);
+        next = plain.arrayOffset() + plain.position();
         entries = plain.array();
-        next = plain.position();
-        blockEnd = plain.limit();
+        blockEnd = next + plain.remaining();
         blockPosition = position;
         ordinal = page.firstOrdinal(block) - 1;
     }

@@ -76,6 +76,18 @@ class SnapshotSeriesTest {
     }
 
     @Test
+    void aLongSeriesOfSmallChangesKeepsItsWholeSnapshot() throws IOException {
+        write(1);
+        for (int snapshot = 2; snapshot <= 25; snapshot++) {
+            change(10);
+            write(snapshot);
+            assertThat(folder.files().size(StateFolder.snapshot(snapshot))).isLessThan(PART_BYTES);
+        }
+        assertThat(read(25)).usingRecursiveComparison().isEqualTo(state);
+        assertThat(folder.files().names()).hasSizeLessThan(12);
+    }
+
+    @Test
     void damageIsNoticedInTheSnapshotThatItBuildsOn() throws IOException {
         write(1);
         change(10);

@@ -62,14 +62,16 @@ public final class JsonFieldPushdown {
     }
 
     /** It drops the documents and merges with a projection, so that the fields can pass the next join too. */
-    private static LogicalNode extend(LogicalNode input, List<Assignment> fields, Set<Integer> used) {
+    private LogicalNode extend(LogicalNode input, List<Assignment> fields, Set<Integer> used) {
         if (fields.isEmpty()) {
             return input;
         }
         List<Assignment> all =
                 concat(Assignment.identities(matching(input.columns(), column -> used.contains(column.id()))), fields);
         return input instanceof ProjectNode below
-                        && below.expressions().stream().allMatch(InputReference.class::isInstance)
+                        && context.effects()
+                                .canInline(Assignment.byId(below.assignments()), map(all, Assignment::value))
+                        && below.expressions().stream().allMatch(context.effects()::isImmutable)
                 ? new ProjectNode(below.input(), map(all, each -> each.rewrite(below::inline)))
                 : new ProjectNode(input, all);
     }

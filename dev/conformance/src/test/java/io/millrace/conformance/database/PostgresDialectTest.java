@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.plan.Join;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
@@ -81,6 +83,24 @@ class PostgresDialectTest {
         return query.columns().stream()
                 .map(column -> column.name() + " " + column.type().replace(" NOT NULL", ""))
                 .toList();
+    }
+
+    @Test
+    void joinsStoreTheFieldsOfADocumentThatAreRead() {
+        String joins = " FROM t JOIN rates r ON r.id = t.id JOIN rates s ON s.rate = r.rate";
+
+        assertThat(joinsWithDocument("SELECT upper(doc -> 'a' ->> 'b'), doc #>> '{c,0}'" + joins))
+                .isZero();
+        assertThat(joinsWithDocument("SELECT doc, doc ->> 'b'" + joins)).isEqualTo(2);
+        assertThat(joinsWithDocument("SELECT doc ->> 'b' FROM rates r LEFT JOIN t ON r.id = t.id"))
+                .isOne();
+    }
+
+    private static long joinsWithDocument(String text) {
+        return PlanReader.read(query(text).script().planJson()).nodes().stream()
+                .filter(node -> node instanceof Join
+                        && node.outputType().getFieldNames().contains("doc"))
+                .count();
     }
 
     @Test
