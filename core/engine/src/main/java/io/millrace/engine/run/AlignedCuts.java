@@ -158,7 +158,7 @@ final class AlignedCuts {
             goalSinceMillis = clock.millis();
             return null;
         }
-        SourceFeeds.Toward step = feeds.takeToward(cut, maxRows, this::logId);
+        SourceFeeds.Toward step = feeds.takeToward(cut, maxRows, Integer.MAX_VALUE, this::logId);
         if (step == null) {
             abandonIfUnreachable(cut);
             return null;

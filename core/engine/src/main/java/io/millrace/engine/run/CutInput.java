@@ -194,7 +194,7 @@ final class CutInput {
     }
 
     /** What is there up to the cut's limits, or a share of about a part if that is more. */
-    List<SourceFeeds.TakenBatch> takePart(Cut cut) {
+    List<SourceFeeds.TakenBatch> takePart(Cut cut, int maxRows) {
         List<Split> splits = splits();
         Function<Split, int[]> rowsByBatch = split -> split.queue().rowsOf(batchesWithin(cut, split));
         long rows = splits.stream()
@@ -202,8 +202,8 @@ final class CutInput {
                 .asLongStream()
                 .sum();
         long bytes = wantedBytes();
-        int maxRows = bytes <= 2 * partBytes() ? Integer.MAX_VALUE : (int) (rows * partBytes() / bytes);
-        List<SourceFeeds.TakenBatch> taken = take(splits, batchesToTake(splits, rowsByBatch, maxRows));
+        int partRows = bytes <= 2 * partBytes() ? maxRows : (int) Math.min(maxRows, rows * partBytes() / bytes);
+        List<SourceFeeds.TakenBatch> taken = take(splits, batchesToTake(splits, rowsByBatch, partRows));
         takenBytes += bytes - wantedBytes();
         maxStepBytes = partBytes();
         return taken;

@@ -375,7 +375,7 @@ final class SourceFeeds {
      * @param partRows how many rows an epoch takes of a cut that does not fit into memory
      */
     @Nullable
-    Toward takeToward(Cut cut, int maxRows, Function<SplitName, @Nullable String> logIds) {
+    Toward takeToward(Cut cut, int maxRows, int partRows, Function<SplitName, @Nullable String> logIds) {
         lock.lock();
         try {
             boolean isComplete = cutInput.want(cut);
@@ -383,7 +383,7 @@ final class SourceFeeds {
                 signalRoom();
                 return null;
             }
-            Taken taken = taken(isComplete ? cutInput.takeAll(cut, maxRows) : cutInput.takePart(cut));
+            Taken taken = taken(isComplete ? cutInput.takeAll(cut, maxRows) : cutInput.takePart(cut, partRows));
             if (isComplete) {
                 cutInput.wantNothing();
             }

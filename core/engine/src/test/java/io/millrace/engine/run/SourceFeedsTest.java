@@ -56,11 +56,11 @@ class SourceFeedsTest {
         Batch eightMegabytes = Batch.of(1 << 20, new LongColumn(new long[1 << 20], null, 1 << 20));
 
         for (int position = 0; position < 3; position++) {
-            assertThat(feeds.takeToward(cut, 10, split -> null)).isNull();
+            assertThat(feeds.takeToward(cut, 10, 10, split -> null)).isNull();
             reader.emit(SourceBatch.of("table0", position, position + 1, eightMegabytes));
         }
 
-        SourceFeeds.Toward part = feeds.takeToward(cut, 10, split -> null);
+        SourceFeeds.Toward part = feeds.takeToward(cut, 10, 10, split -> null);
         assertThat(part.isComplete()).isFalse();
         assertThat(part.taken().batches()).isNotEmpty();
     }
