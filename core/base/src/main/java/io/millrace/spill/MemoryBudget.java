@@ -132,6 +132,15 @@ public final class MemoryBudget {
         return account;
     }
 
+    /** Whether the owners that are {@linkplain Account#setLoading loading} hold most of it. */
+    public synchronized boolean isFilledByLoads() {
+        return accounts.stream()
+                        .filter(account -> account.weight == LOADING_WEIGHT)
+                        .mapToLong(account -> account.usage.memoryBytes())
+                        .sum()
+                > limitBytes / 2;
+    }
+
     /** What each owner reported last. Two versions of a pipeline have the same owners. */
     public synchronized List<Usage> usage() {
         return accounts.stream().map(account -> account.usage).toList();

@@ -1,13 +1,16 @@
 package io.millrace.engine.run;
 
+import io.millrace.spill.MemoryBudget;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets only a few large steps of a process run at a time: first loads, large transactions, and their replays. A pipeline reserves the memory for a
@@ -15,6 +18,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>A step asks only when all its input exists, so it never needs a pipeline that waits here. One that stands still for another reason, such as a
  * sink that is down or an endless epoch, stops counting after a while.
+ *
+ * <p>Each epoch of a load uses its state all over. So once the state of the running steps fills the memory, the oldest load continues alone.
  */
 @NullMarked
 final class StepAdmission {
@@ -26,20 +31,27 @@ final class StepAdmission {
 
     private static final long HEAP_BYTES_PER_STEP = 256L << 20;
 
+    /** For each {@link #BYTES_PER_STANDSTILL} of a reservation, up to {@link #MAX_STANDSTILLS} times. */
     static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    private static final long BYTES_PER_STANDSTILL = 16L << 20;
+    static final int MAX_STANDSTILLS = 6;
+
     /** Beside two steps of the largest size, a smaller one still fits. */
-    static final StepAdmission OF_PROCESS =
-            new StepAdmission(MAX_STEP_BYTES * 5 / 2, maxStepsOfProcess(), System::nanoTime);
+    static final StepAdmission OF_PROCESS = new StepAdmission(
+            MAX_STEP_BYTES * 5 / 2, maxStepsOfProcess(), System::nanoTime, () -> MemoryBudget.ofProcess()
+                    .isFilledByLoads());
 
     private final long limitBytes;
     private final int maxSteps;
     private final LongSupplier clockNanos;
+    private final BooleanSupplier isMemoryFull;
 
     /** In the order in which they have asked. */
     private final Set<Ticket> tickets = new LinkedHashSet<>();
 
-    StepAdmission(long limitBytes, int maxSteps, LongSupplier clockNanos) {
+    StepAdmission(long limitBytes, int maxSteps, LongSupplier clockNanos, BooleanSupplier isMemoryFull) {
+        this.isMemoryFull = isMemoryFull;
         this.limitBytes = limitBytes;
         this.maxSteps = maxSteps;
         this.clockNanos = clockNanos;
@@ -63,14 +75,19 @@ final class StepAdmission {
         tickets.add(asking);
         asking.isAdmitted &= wantedBytes <= 2 * asking.reservedBytes; // the first estimate may have known no row yet
         asking.reservedBytes = Math.max(asking.isAdmitted ? asking.reservedBytes : 0, wantedBytes);
-        if (asking.isAdmitted) {
+        Ticket alone = loneLoad(now);
+        if (alone != null && !alone.equals(asking) && !asking.hasCaughtUp) {
+            asking.isAdmitted = false;
+            asking.activeNanos = now;
+            return false;
+        } else if (asking.isAdmitted) {
             return true;
         }
         asking.activeNanos = now;
         long bytes = 0;
         int steps = 0;
         for (Ticket each : tickets.stream()
-                .filter(ticket -> now - ticket.activeNanos < STANDSTILL_NANOS)
+                .filter(ticket -> ticket.isActive(now) && (alone == null || ticket.isAdmitted || ticket.hasCaughtUp))
                 .sorted(Comparator.comparing(ticket -> !ticket.isAdmitted))
                 .toList()) {
             if (each.isAdmitted || steps == 0 || (steps < maxSteps && bytes + each.reservedBytes <= limitBytes)) {
@@ -82,15 +99,27 @@ final class StepAdmission {
         return asking.isAdmitted;
     }
 
+    /** The load for which the others pause; null if they need not. */
+    private @Nullable Ticket loneLoad(long now) {
+        for (Ticket each : tickets) {
+            if (each.isAdmitted && !each.hasCaughtUp && each.isActive(now)) {
+                each.runsAlone = each.runsAlone || isMemoryFull.getAsBoolean();
+                return each.runsAlone ? each : null;
+            }
+        }
+        return null;
+    }
+
     /** Whether a pipeline that has not caught up since its start runs a step, or waits for its turn. */
     synchronized boolean hasLoads() {
         long now = clockNanos.getAsLong();
-        return tickets.stream().anyMatch(ticket -> !ticket.hasCaughtUp && now - ticket.activeNanos < STANDSTILL_NANOS);
+        return tickets.stream().anyMatch(ticket -> !ticket.hasCaughtUp && ticket.isActive(now));
     }
 
     private synchronized void remove(Ticket ticket) {
         tickets.remove(ticket);
         ticket.isAdmitted = false;
+        ticket.runsAlone = false;
     }
 
     private synchronized List<String> aheadOf(Ticket ticket) {
@@ -113,6 +142,7 @@ final class StepAdmission {
         // Guarded by the admission.
         private long reservedBytes;
         private boolean isAdmitted;
+        private boolean runsAlone;
 
         private Ticket(String pipeline, LongConsumer onHeld) {
             this.pipeline = pipeline;
@@ -126,10 +156,19 @@ final class StepAdmission {
             }
             hasAsked = true;
             if (!admit(this, bytes)) {
+                onHeld.accept(0);
                 return false;
             }
             onHeld.accept(Math.max(1, bytes));
             return true;
+        }
+
+        private boolean isActive(long now) {
+            return now - activeNanos
+                    < STANDSTILL_NANOS
+                            * (isAdmitted
+                                    ? Math.max(1, Math.min(MAX_STANDSTILLS, reservedBytes / BYTES_PER_STANDSTILL))
+                                    : 1);
         }
 
         /** An epoch takes a part of the step. */

@@ -2,6 +2,7 @@ package io.millrace.engine.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -9,7 +10,8 @@ class StepAdmissionTest {
     private static final long MB = 1 << 20;
 
     private final AtomicLong clock = new AtomicLong();
-    private final StepAdmission admission = new StepAdmission(100 * MB, 3, clock::get);
+    private final AtomicBoolean isMemoryFull = new AtomicBoolean();
+    private final StepAdmission admission = new StepAdmission(100 * MB, 3, clock::get, isMemoryFull::get);
 
     private StepAdmission.Ticket asking(String pipeline, long megabytes, boolean isAdmitted) {
         StepAdmission.Ticket ticket = admission.ticket(pipeline, bytes -> {});
@@ -39,11 +41,11 @@ class StepAdmissionTest {
     void aStepThatStandsStillStopsCounting() {
         StepAdmission.Ticket stuck = asking("stuck", 200, true);
         StepAdmission.Ticket waiting = asking("waiting", 40, false);
-        clock.addAndGet(StepAdmission.STANDSTILL_NANOS);
+        clock.addAndGet(StepAdmission.MAX_STANDSTILLS * StepAdmission.STANDSTILL_NANOS);
         stuck.advance();
         assertThat(waiting.tryReserve(40 * MB)).isFalse();
 
-        clock.addAndGet(StepAdmission.STANDSTILL_NANOS);
+        clock.addAndGet(StepAdmission.MAX_STANDSTILLS * StepAdmission.STANDSTILL_NANOS);
 
         assertThat(stuck.tryReserve(200 * MB)).isTrue();
         assertThat(waiting.tryReserve(40 * MB)).isTrue();
@@ -55,6 +57,24 @@ class StepAdmissionTest {
         StepAdmission.Ticket wide = asking("wide", 6, true);
 
         assertThat(wide.tryReserve(40 * MB)).isFalse();
+    }
+
+    @Test
+    void theOldestLoadContinuesAloneOnceMemoryIsFull() {
+        StepAdmission.Ticket first = asking("a", 10, true);
+        StepAdmission.Ticket second = asking("b", 10, true);
+        isMemoryFull.set(true);
+        assertThat(second.tryReserve(10 * MB)).isFalse();
+
+        isMemoryFull.set(false);
+        asking("c", 10, false);
+        assertThat(first.tryReserve(10 * MB)).isTrue();
+        StepAdmission.Ticket transaction = admission.ticket("current", bytes -> {});
+        transaction.caughtUp();
+        assertThat(transaction.tryReserve(10 * MB)).isTrue();
+
+        first.release();
+        assertThat(second.tryReserve(10 * MB)).isTrue();
     }
 
     @Test
