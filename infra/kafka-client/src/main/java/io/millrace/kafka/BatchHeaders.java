@@ -13,6 +13,8 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 public final class BatchHeaders {
     private static final int PRODUCER_ID = 43;
     private static final short TRANSACTIONAL = 0x10;
+    private static final short LZ4 = 3;
+    private static final short ZSTD = 4;
 
     /** Zstandard leaves half as much of JSON as LZ4 does, but costs more to set up for each batch. */
     private static final int MIN_ZSTD_BYTES = 64 << 10;
@@ -40,7 +42,8 @@ public final class BatchHeaders {
 
     /** One batch with its records compressed. Its checksum is invalid until it gets a producer. */
     public static byte[] compressed(ByteBuffer plain) {
-        Compression codec = plain.limit() < MIN_ZSTD_BYTES
+        boolean isSmall = plain.limit() < MIN_ZSTD_BYTES;
+        Compression codec = isSmall
                 ? Compression.lz4().build()
                 : Compression.zstd().level(1).build();
         ByteBufferOutputStream out = new ByteBufferOutputStream(RecordBatches.HEADER_BYTES + plain.limit() / 2);
@@ -55,7 +58,7 @@ public final class BatchHeaders {
         }
         return ByteBuffer.wrap(Arrays.copyOf(out.buffer().array(), out.position()))
                 .putInt(RecordBatches.LENGTH, out.position() - RecordBatches.LEADER_EPOCH)
-                .putShort(RecordBatches.ATTRIBUTES, codec.type().id)
+                .putShort(RecordBatches.ATTRIBUTES, isSmall ? LZ4 : ZSTD)
                 .array();
     }
 }
