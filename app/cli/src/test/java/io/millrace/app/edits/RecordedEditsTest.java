@@ -39,6 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class RecordedEditsTest {
+    /** By sample, the faults that were found after the recording. */
+    private static final Map<String, String> LATER_FAULTS = Map.of("postgres-2", "NAN_COMPARISON");
+
     private static final String USUAL =
             System.getProperty("edits", "fault-.*|flink-(8|18|20|38)|postgres-[14]|nexmark-5|security.*");
 
@@ -84,9 +87,10 @@ class RecordedEditsTest {
     private void check(Sample sample) throws Exception {
         PlannedScript old = sample.plan();
         PlannedScript same = runtime.plan(Script.of("a stored version", InputDeclarations.sqlWithThoseOf(old, old)));
-        if (!sample.fault().equals("NONE")) {
+        String fault = LATER_FAULTS.getOrDefault(sample.name(), sample.fault());
+        if (!fault.equals("NONE")) {
             assertThat(PlanCorrections.between(old, same))
-                    .containsExactly(PlanCorrection.valueOf(sample.fault()).fault());
+                    .containsExactly(PlanCorrection.valueOf(fault).fault());
             PlannedScript next = runtime.grafts().after(old, plan(EditRecorder.withOtherOptions(sample.sql())));
             assertThat(Retention.of(runtime, old, next)).isLessThan(Retention.RENAMED);
             return;

@@ -447,7 +447,7 @@ final class OperatorTable {
                 SinkConstraints.operators(physical, upsertKey, settings, expressions, keepsNullCheck)) {
             operators.add(NamedFactory.of("Constraint", constraint));
         }
-        if (SinkMarker.FOLDS_BY_KEY.isOn(sink)) {
+        if (sink.requireUpsertMaterialize() && SinkMarker.FOLDS_BY_KEY.isOn(sink)) {
             operators.add(new NamedFactory(
                     "UpsertFold",
                     UpsertFoldOperator.factory(input(sink, 0), primaryKey),
