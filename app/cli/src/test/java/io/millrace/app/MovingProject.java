@@ -167,6 +167,7 @@ final class MovingProject implements AutoCloseable {
     /** Holds the traffic up until all tables equal their queries. */
     synchronized void assertRight() throws Exception {
         assertThat(traffic).isNotDone();
+        send(3); // or a job that was killed a moment ago could have all rows already
         long cents =
                 IntStream.rangeClosed(1, sent).mapToLong(MovingProject::centsOf).sum();
         int copied = sent - sent / FAILING;

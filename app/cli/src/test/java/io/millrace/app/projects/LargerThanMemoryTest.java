@@ -88,7 +88,8 @@ class LargerThanMemoryTest {
         }
 
         assertThat(query("SELECT n, total FROM results")).containsExactly(count, total);
-        assertThat(largestOwnerBytes()).isGreaterThanOrEqualTo(stateBytes);
+        // Most rows are on disk, where compression leaves at least the 32 digits of each text.
+        assertThat(server.get("/api/memory").path("diskBytes").asLong()).isGreaterThan(keys / 2 * 32);
     }
 
     @Test
