@@ -230,7 +230,7 @@ final class PythonWorker implements AutoCloseable {
                     .getValue()
                     .kill("used " + (bySize.lastKey() >> 20) + " MB when the container's "
                             + (container.limitBytes() >> 20)
-                            + " MB were nearly full; raise that limit, or lower the heap");
+                            + " MB were nearly full (raise that limit, or lower the heap)");
         }
     }
 
