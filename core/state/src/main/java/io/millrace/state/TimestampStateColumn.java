@@ -34,6 +34,7 @@ final class TimestampStateColumn extends ObjectStateColumn {
 
     /** A slot that is named again soon gets the same object: the rows of a join often share theirs. */
     @Override
+    @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of an array are nullable
     public ObjectColumn gather(int[] slots, int count) {
         int[] rows = firstRows(slots, count);
         @Nullable Object[] gathered = new @Nullable Object[count];
