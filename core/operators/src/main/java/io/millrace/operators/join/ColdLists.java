@@ -17,6 +17,7 @@ import java.util.function.IntPredicate;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of each key on one side of a join, as they are spilled. A key's record has an id and a list of rows. An eviction turns each
@@ -117,10 +118,15 @@ final class ColdLists {
 
     /** @param lists the rows that a key has in memory, in order */
     void write(int[] keys, int count, RecordWriter[] records, IntFunction<int[]> lists) {
+        write(keys, count, records, lists, longList());
+    }
+
+    /** @param maxRows an eviction turns a list with more rows into entries; below {@link #longList}, only for callers of {@link #takeIfShort} */
+    void write(int[] keys, int count, RecordWriter[] records, IntFunction<int[]> lists, int maxRows) {
         Members.Out members = new Members.Out();
         for (int i = 0; i < count; i++) {
             int[] list = lists.apply(keys[i]);
-            boolean isMoved = cold.isEvicting() && list.length > longList();
+            boolean isMoved = cold.isEvicting() && list.length > maxRows;
             if (isMoved) {
                 move(keys[i], list);
             }
@@ -304,14 +310,25 @@ final class ColdLists {
      * @return their slots, in order
      */
     int[] takeIfShort(int key, int residentRows) {
-        int room = Math.max(0, longList() - residentRows);
-        List<Entry> entries = cold.store().scan(rowKey(key, Long.MIN_VALUE), endOfRows(key), room + 1);
-        if (entries.size() > room) {
+        List<Entry> entries = entriesIfShort(key, residentRows);
+        if (entries == null) {
             return new int[0];
         }
         int[] slots = take(key, entries).slots;
         ids[key] = NO_ID;
         return slots;
+    }
+
+    /** Like {@link #takeIfShort}, but the rows stay in the store, and the caller releases their slots. */
+    int[] readIfShort(int key, int residentRows) {
+        List<Entry> entries = entriesIfShort(key, residentRows);
+        return entries == null ? new int[0] : read(entries).slots;
+    }
+
+    private @Nullable List<Entry> entriesIfShort(int key, int residentRows) {
+        int room = Math.max(0, longList() - residentRows);
+        List<Entry> entries = cold.store().scan(rowKey(key, Long.MIN_VALUE), endOfRows(key), room + 1);
+        return entries.size() > room ? null : entries;
     }
 
     long sizeBytes() {

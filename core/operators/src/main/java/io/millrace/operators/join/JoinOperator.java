@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
 public final class JoinOperator implements Spillable {
     private static final int VERSION = 3;
 
+    /** A list may get a {@link RangeIndex} from this fraction of a long one on. */
+    private static final int INDEXED_LIST_DIVISOR = 8;
+
     private final JoinType joinType;
     private final JoinKeys joinKeys;
     private final @Nullable JoinCondition condition;
@@ -71,7 +74,8 @@ public final class JoinOperator implements Spillable {
             RowType leftType,
             RowType rightType,
             Set<Integer> upsertInputs,
-            @Nullable Compiled<CompiledFilter> condition) {
+            @Nullable Compiled<CompiledFilter> condition,
+            @Nullable RangeCondition ranges) {
         JoinSpec spec = node.join();
         this.joinType = spec.joinType();
         this.condition = JoinCondition.of(condition, node.join().nonEquiCondition());
@@ -94,6 +98,9 @@ public final class JoinOperator implements Spillable {
                     rightHasDegrees,
                     StateTtl.millis(node, 1))
         };
+        for (int input = 0; ranges != null && input < sides.length; input++) {
+            sides[input].indexBy(ranges, input);
+        }
         this.spilled = new SpilledSide[] {new SpilledSide(sides[0]), new SpilledSide(sides[1])};
         this.decisions = new JoinChanges[] {
             new JoinChanges(joinType, sides, 0, matches, changes), new JoinChanges(joinType, sides, 1, matches, changes)
@@ -109,7 +116,8 @@ public final class JoinOperator implements Spillable {
             Join node, RowType leftType, RowType rightType, Set<Integer> upsertInputs, ExpressionCompiler compiler) {
         Compiled<CompiledFilter> condition =
                 JoinCondition.compile(node.join().nonEquiCondition(), leftType, rightType, compiler);
-        return factory(node, leftType, rightType, upsertInputs, condition);
+        RangeCondition ranges = RangeCondition.of(node.join().nonEquiCondition(), leftType, rightType, compiler);
+        return factory(node, leftType, rightType, upsertInputs, condition, ranges);
     }
 
     /** @param condition over the columns of both inputs, left first; null if there is none besides the keys */
@@ -118,12 +126,13 @@ public final class JoinOperator implements Spillable {
             RowType leftType,
             RowType rightType,
             Set<Integer> upsertInputs,
-            @Nullable Compiled<CompiledFilter> condition) {
+            @Nullable Compiled<CompiledFilter> condition,
+            @Nullable RangeCondition ranges) {
         boolean isRepeatable =
                 !StateTtl.isSet(node) && Volatility.isImmutable(node.join().nonEquiCondition());
         return OperatorFactory.withState(
                         "all rows of both inputs",
-                        () -> new JoinOperator(node, leftType, rightType, upsertInputs, condition))
+                        () -> new JoinOperator(node, leftType, rightType, upsertInputs, condition, ranges))
                 .spilling()
                 .emittingResult(isRepeatable && JoinResult.isKept(node.join(), leftType, rightType))
                 .acceptingResults(isRepeatable);
@@ -152,8 +161,25 @@ public final class JoinOperator implements Spillable {
         int size = batch.size();
         findMatchable(input, batch);
         degrees = SlotArrays.scratch(degrees, size);
+        if (sides[input].ranges() == null) {
+            probe(input, batch, output);
+        } else {
+            FullBatches batches = new FullBatches(output); // the number of candidates depends on the index
+            probe(input, batch, batches);
+            batches.finish();
+        }
+        int kept = replaced == null ? matchableCount : replaced.withoutReplaced(matchable, matchableCount);
+        sides[input].apply(batch, keySlots, matchable, kept, degrees);
+        sides[input].end(batch);
+        spilled[input].giveBack();
+        if (batch.rowKinds() != null || matchableCount < size) {
+            forgetEmptyKeys(size);
+        }
+    }
+
+    private void probe(int input, Batch batch, Output output) {
         int row = 0;
-        while (row < size) {
+        while (row < batch.size()) {
             int from = row;
             row = addCandidatesFrom(input, batch, row);
             if (row == from) {
@@ -162,16 +188,9 @@ public final class JoinOperator implements Spillable {
             }
             filterMatches(input, batch, evaluation);
             if (!emitsMatches(input)) {
-                decisions[input].decide(batch, from, row, keySlots, replaced, degrees);
+                decisions[input].decide(batch, from, row, keySlots, replacements[input], degrees);
             }
             emit(input, batch, output);
-        }
-        int kept = replaced == null ? matchableCount : replaced.withoutReplaced(matchable, matchableCount);
-        sides[input].apply(batch, keySlots, matchable, kept, degrees);
-        sides[input].end(batch);
-        spilled[input].giveBack();
-        if (batch.rowKinds() != null || matchableCount < size) {
-            forgetEmptyKeys(size);
         }
     }
 
@@ -225,6 +244,9 @@ public final class JoinOperator implements Spillable {
             return false;
         }
         JoinSide other = sides[1 - input];
+        if (isIndexed(other, keySlots[row])) {
+            return addIndexedCandidates(input, batch, row);
+        }
         byte kind = batch.rowKind(row);
         int from = matches.count();
         int limit = from + spilled[1 - input].longList();
@@ -236,20 +258,67 @@ public final class JoinOperator implements Spillable {
             matches.add(kind, row, slot);
         }
         matches.reverseOthers(from);
+        noteScan(1 - input, keySlots[row], matches.count() - from);
         return true;
+    }
+
+    private static boolean isIndexed(JoinSide side, int key) {
+        RangeIndex ranges = side.ranges();
+        return ranges != null && ranges.covers(key);
+    }
+
+    private void noteScan(int side, int key, int length) {
+        RangeIndex ranges = sides[side].ranges();
+        if (ranges != null && length > spilled[side].longList() / INDEXED_LIST_DIVISOR) {
+            ranges.scanned(key, length);
+        }
+    }
+
+    private boolean addIndexedCandidates(int input, Batch batch, int row) {
+        int longList = spilled[1 - input].longList();
+        Replacements replaced = replacements[input];
+        // The changes of a replacement have another order with a long list, so the index must not make it a short one.
+        if (replaced != null
+                && replaced.isReplaced(row)
+                && sides[1 - input].chains().count(keySlots[row], longList + 1) > longList) {
+            return false;
+        }
+        int[] slots = residentCandidates(input, batch, row, row);
+        if (slots.length > Limits.BATCH_ROWS) {
+            return false;
+        }
+        for (int slot : slots) {
+            matches.add(batch.rowKind(row), row, slot);
+        }
+        return true;
+    }
+
+    /** The rows in memory that may match the rows {@code [first, last]} of one key, the oldest first. */
+    private int[] residentCandidates(int input, Batch batch, int first, int last) {
+        int key = keySlots[first];
+        RangeIndex own = sides[input].ranges();
+        RangeIndex other = sides[1 - input].ranges();
+        if (own != null && other != null && other.covers(key)) {
+            return other.find(key, own.pointsOf(batch), first, last);
+        }
+        int[] list = sides[1 - input].chains().list(key);
+        noteScan(1 - input, key, list.length);
+        return list;
     }
 
     /** Joins one row, or one with the row that replaces it; returns the next row. */
     private int probeLongList(int input, Batch batch, int row, Output output) {
         FullBatches batches = new FullBatches(output);
+        Replacements replaced = replacements[input];
+        int last = replaced != null && replaced.isReplaced(row) ? row + 1 : row;
         LongProbe probe = new LongProbe(
                 spilled[1 - input],
                 keySlots[row],
+                residentCandidates(input, batch, row, last),
                 matches,
                 isAgain -> filterMatches(input, batch, isAgain ? OperatorEvaluation.silent(evaluation) : evaluation),
                 () -> emit(input, batch, batches));
-        Replacements replaced = replacements[input];
-        int last = replaced != null && replaced.isReplaced(row) ? row + 1 : row;
+
         if (emitsMatches(input)) {
             probe.match(batch.rowKind(row), row);
         } else if (last == row) {
@@ -364,7 +433,9 @@ public final class JoinOperator implements Spillable {
 
     @Override
     public void emitResult(Output output) {
-        new JoinResult(sides, spilled, keys.slots(), output).emit(joinType, condition);
+        FullBatches batches = new FullBatches(output);
+        new JoinResult(sides, spilled, keys.slots(), batches).emit(joinType, condition);
+        batches.finish();
     }
 
     @Override

@@ -42,6 +42,8 @@ final class JoinSide implements ColdLists.Rows {
     /** The rows by join key. */
     private final RowChains chains;
 
+    private @Nullable RangeIndex ranges;
+
     /** By row: how many rows of the other side it matches. */
     private final IntPages degrees = new IntPages(0);
 
@@ -83,6 +85,17 @@ final class JoinSide implements ColdLists.Rows {
                 : null;
     }
 
+    /** Called before it has rows. */
+    void indexBy(RangeCondition condition, int input) {
+        ranges = new RangeIndex(condition, input, rows, chains);
+    }
+
+    /** Null unless the join has a {@link RangeCondition}. */
+    @Nullable
+    RangeIndex ranges() {
+        return ranges;
+    }
+
     RowTable rows() {
         return rows;
     }
@@ -112,13 +125,20 @@ final class JoinSide implements ColdLists.Rows {
             return NONE;
         }
         int key = keysOfRows.get(slot);
-        chains.remove(key, slot);
+        unlink(key, slot);
         rows.free(slot);
         if (uniqueKeys != null) {
             uniqueKeys.remove(uniquesOfRows.get(slot));
             uniqueRows.set(uniquesOfRows.get(slot), FORGOTTEN);
         }
         return key;
+    }
+
+    private void unlink(int key, int slot) {
+        chains.remove(key, slot);
+        if (ranges != null) {
+            ranges.remove(key, slot);
+        }
     }
 
     /** When expired rows are to be taken though no row comes. */
@@ -189,7 +209,7 @@ final class JoinSide implements ColdLists.Rows {
         for (int i = 0; i < count; i++) {
             int row = batchRows[i];
             if (Batch.isAddition(batch.rowKind(row))) {
-                int slot = slotFor(keys[row], row);
+                int slot = slotFor(keys[row], batch, row);
                 if (hasDegrees) {
                     degrees.set(slot, degreesByRow[row]);
                 }
@@ -209,6 +229,9 @@ final class JoinSide implements ColdLists.Rows {
         newSlots = SlotArrays.scratch(newSlots, count);
         rows.allocate(newSlots, count);
         chains.add(keys, batchRows, newSlots, count);
+        for (int i = 0; ranges != null && i < count; i++) {
+            ranges.put(keys[batchRows[i]], newSlots[i], false, batch, batchRows[i]);
+        }
         if (hasDegrees) {
             degrees.ensureCapacity(rows.slotLimit());
             for (int i = 0; i < count; i++) {
@@ -219,15 +242,19 @@ final class JoinSide implements ColdLists.Rows {
     }
 
     /** Where a row that is added goes: to a new place, or to that of the one it replaces. */
-    private int slotFor(int key, int row) {
+    private int slotFor(int key, Batch batch, int row) {
         int slot = rowToReplace(key, row);
-        if (slot == NONE) {
+        boolean replaces = slot != NONE;
+        if (!replaces) {
             slot = rows.allocate();
             degrees.ensureCapacity(hasDegrees ? rows.slotLimit() : 0);
             chains.add(key, slot);
             if (uniqueKeys != null) {
                 uniqueRows.set(uniqueSlots[row], slot);
             }
+        }
+        if (ranges != null) {
+            ranges.put(key, slot, replaces, batch, row);
         }
         if (ttl.isOn()) {
             keepForExpiry(slot, key, row);
@@ -260,7 +287,7 @@ final class JoinSide implements ColdLists.Rows {
         if (slot == NONE) {
             return;
         }
-        chains.remove(key, slot);
+        unlink(key, slot);
         rows.free(slot);
         ttl.removed(slot);
         onRetraction.accept(slot);
@@ -282,6 +309,9 @@ final class JoinSide implements ColdLists.Rows {
 
     /** To be called when all rows of a batch are done: forgets unique keys that have no row. */
     void end(Batch batch) {
+        if (ranges != null) {
+            ranges.endBatch();
+        }
         if (uniqueKeys == null) {
             return;
         }
@@ -420,6 +450,7 @@ final class JoinSide implements ColdLists.Rows {
                 + ttl.sizeBytes()
                 + (uniqueKeys == null ? 0 : uniqueKeys.sizeBytes())
                 + chains.sizeBytes()
+                + (ranges == null ? 0 : ranges.sizeBytes())
                 + degrees.sizeBytes()
                 + uniqueRows.sizeBytes()
                 + keysOfRows.sizeBytes()

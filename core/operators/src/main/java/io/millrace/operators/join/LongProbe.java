@@ -10,6 +10,7 @@ import java.util.Arrays;
 final class LongProbe {
     private final SpilledSide other;
     private final int key;
+    private final int[] resident;
     private final JoinedRows matches;
     private final Filter filter;
     private final Runnable emit;
@@ -20,10 +21,14 @@ final class LongProbe {
         void run(boolean isAgain);
     }
 
-    /** @param emit emits what was decided, and clears the matches */
-    LongProbe(SpilledSide other, int key, JoinedRows matches, Filter filter, Runnable emit) {
+    /**
+     * @param resident the candidates among the rows in memory
+     * @param emit emits what was decided, and clears the matches
+     */
+    LongProbe(SpilledSide other, int key, int[] resident, JoinedRows matches, Filter filter, Runnable emit) {
         this.other = other;
         this.key = key;
+        this.resident = resident;
         this.matches = matches;
         this.filter = filter;
         this.emit = emit;
@@ -31,7 +36,7 @@ final class LongProbe {
 
     /** Emits the matches of a row as they are, for an inner join. */
     void match(byte kind, int row) {
-        other.forEachChunk(key, slots -> {
+        other.forEachChunk(key, resident, slots -> {
             findMatches(kind, row, slots, false);
             emit.run();
         });
@@ -40,7 +45,7 @@ final class LongProbe {
     /** Returns the degree of the row. */
     int decide(JoinChanges decisions, byte kind, int row) {
         int[] degree = {0};
-        other.forEachChunk(key, slots -> {
+        other.forEachChunk(key, resident, slots -> {
             degree[0] += findMatches(kind, row, slots, false);
             decisions.decideSome(kind, row);
             emit.run();
@@ -54,13 +59,13 @@ final class LongProbe {
     int replace(JoinChanges decisions, int row, boolean needsDegree) {
         int[] degrees = {0, 0};
         if (needsDegree) {
-            other.forEachChunk(key, slots -> {
+            other.forEachChunk(key, resident, slots -> {
                 degrees[0] += findMatches(Batch.UPDATE_BEFORE, row - 1, slots, false);
                 degrees[1] += findMatches(Batch.UPDATE_AFTER, row, slots, false);
             });
         }
         if (decisions.beginReplacing(row, degrees[0], degrees[1])) {
-            other.forEachChunk(key, slots -> {
+            other.forEachChunk(key, resident, slots -> {
                 boolean[] wasMatch = matching(Batch.UPDATE_BEFORE, row - 1, slots, needsDegree);
                 boolean[] isMatch = matching(Batch.UPDATE_AFTER, row, slots, needsDegree);
                 for (int i = 0; i < slots.length; i++) {

@@ -24,6 +24,9 @@ import java.util.stream.IntStream;
  * memory. Rows on disk that a batch replaces or retracts are borrowed for that batch, so that {@link JoinSide} needs to know nothing of it.
  */
 final class SpilledSide {
+    /** Each new row loads the list in its key's record. So a side that is rarely read keeps at most this fraction of a long list there. */
+    private static final int GROWING_LIST_DIVISOR = 16;
+
     private final JoinSide side;
     private final ColdLists cold;
 
@@ -31,6 +34,10 @@ final class SpilledSide {
     private final Map<Integer, ColdLists.Chunk> borrowed = new LinkedHashMap<>();
 
     private final BitSet retracted = new BitSet();
+
+    // Rows of the other input and of its own, since the last eviction.
+    private long probes;
+    private long changes;
 
     SpilledSide(JoinSide side) {
         this.side = side;
@@ -47,6 +54,7 @@ final class SpilledSide {
 
     /** Whether a key has rows on disk, which means that its list is long. */
     boolean hasColdRows(int key) {
+        probes++;
         loadIfShort(key);
         return cold.has(key);
     }
@@ -63,6 +71,10 @@ final class SpilledSide {
 
     private void link(int key, int[] olderRows) {
         if (olderRows.length > 0) {
+            RangeIndex ranges = side.ranges();
+            if (ranges != null) {
+                ranges.forget(key);
+            }
             side.chains().addOlder(key, olderRows);
             int[] keys = new int[olderRows.length];
             Arrays.fill(keys, key);
@@ -70,8 +82,21 @@ final class SpilledSide {
         }
     }
 
-    /** Shows a visitor all rows of a key, the oldest first, some at a time. It may change their degrees. */
+    /** Shows a visitor all rows of a key, the oldest first, some at a time. A short list is one chunk, wherever its rows are. */
     void forEachChunk(int key, Consumer<int[]> visitor) {
+        int[] resident = side.chains().list(key);
+        int[] older = cold.has(key) ? cold.readIfShort(key, resident.length) : new int[0];
+        if (older.length == 0) {
+            forEachChunk(key, resident, visitor);
+        } else {
+            visitor.accept(IntStream.concat(IntStream.of(older), IntStream.of(resident))
+                    .toArray());
+            IntStream.of(older).forEach(side::release);
+        }
+    }
+
+    /** The same for a long list, with only some of its rows in memory. The visitor may change their degrees. */
+    void forEachChunk(int key, int[] list, Consumer<int[]> visitor) {
         cold.forEach(key, record -> true, chunk -> {
             int[] degrees = side.hasDegrees()
                     ? IntStream.of(chunk.slots).map(side::degree).toArray()
@@ -83,7 +108,7 @@ final class SpilledSide {
                 }
             }
         });
-        int[] list = side.chains().list(key);
+
         for (int from = 0; from < list.length; from += Limits.BATCH_ROWS) {
             visitor.accept(Arrays.copyOfRange(list, from, Math.min(list.length, from + Limits.BATCH_ROWS)));
         }
@@ -91,6 +116,7 @@ final class SpilledSide {
 
     /** @param keys join keys by row of the batch */
     void borrow(Batch batch, int[] keys) {
+        changes += batch.size();
         if (!cold.hasAny()) {
             return;
         }
@@ -164,7 +190,13 @@ final class SpilledSide {
     }
 
     void write(int[] keys, int count, RecordWriter[] records) {
-        cold.write(keys, count, records, side.chains()::list);
+        boolean isRarelyRead = probes * GROWING_LIST_DIVISOR < changes && !side.expires();
+        cold.write(
+                keys,
+                count,
+                records,
+                side.chains()::list,
+                isRarelyRead ? Math.max(1, longList() / GROWING_LIST_DIVISOR) : longList());
     }
 
     void read(int[] keys, int count, RecordReader[] records) {
