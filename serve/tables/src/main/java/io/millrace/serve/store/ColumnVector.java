@@ -510,7 +510,7 @@ public final class ColumnVector {
         return new Shape(hasBytes, width, base, size, dataBytes(), Math.min(size, flags.length));
     }
 
-    void writeArrays(TableFile.Writer out) throws IOException {
+    void writeArrays(CompressedBlocks.Writer out) throws IOException {
         Shape shape = shape();
         out.put(numbers, shape.numberBytes());
         out.put(data, shape.dataBytes());

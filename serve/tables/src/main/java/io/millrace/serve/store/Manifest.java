@@ -26,7 +26,7 @@ record Manifest(
         @Nullable List<Run> keyRuns,
         long coldEndId) {
     private static final int MAGIC = 0x4D52544D; // MRTM
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
     private static final int HEADER_BYTES = 12;
 
     /**

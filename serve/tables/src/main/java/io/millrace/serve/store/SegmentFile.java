@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * bytes are not as they were written.
  *
  * <pre>
+ * version 3 has the arrays as {@link CompressedBlocks}, and is otherwise
  * version 2, as the content of a {@link TableFile}:
  *   int magic, int version, int vectors, the {@linkplain ColumnVector.Shape shape} of each vector, then the arrays of each
  * version 1, without pages:
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentFile {
     private static final int MAGIC = 0x4D525347; // MRSG
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
+    private static final int UNCOMPRESSED_VERSION = 2;
     private static final int PREFIX_BYTES = 12;
 
     private final TableFile file;
@@ -27,6 +29,9 @@ final class SegmentFile {
 
     /** Null until the file is first read. */
     private volatile byte @Nullable [] header;
+
+    /** Set before {@link #header}, if the file is compressed. */
+    private volatile @Nullable CompressedBlocks blocks;
 
     /** @param hasPages false for version 1, whose salt is the checksum of its header */
     SegmentFile(TableFile file, int vectors, boolean hasPages) {
@@ -44,10 +49,11 @@ final class SegmentFile {
             segment.vector(i).shape().write(header);
         }
         out.put(header.array(), header.capacity());
+        CompressedBlocks.Writer arrays = new CompressedBlocks.Writer(out);
         for (int i = 0; i < vectors; i++) {
-            segment.vector(i).writeArrays(out);
+            segment.vector(i).writeArrays(arrays);
         }
-        return new SegmentFile(out.finish(), vectors, true);
+        return new SegmentFile(arrays.finish(), vectors, true);
     }
 
     private static int headerBytes(int vectors) {
@@ -70,7 +76,8 @@ final class SegmentFile {
     }
 
     long heapBytes() {
-        return headerBytes(vectors);
+        CompressedBlocks known = blocks;
+        return headerBytes(vectors) + (known == null ? 0 : known.heapBytes());
     }
 
     ColumnVector read(int vector) {
@@ -86,6 +93,9 @@ final class SegmentFile {
         byte[] known = header;
         if (known == null) {
             known = file.read(0, headerBytes(vectors));
+            int version = ByteBuffer.wrap(known).getInt(Integer.BYTES);
+            file.require(version <= VERSION);
+            blocks = version == UNCOMPRESSED_VERSION ? null : new CompressedBlocks(file, known.length);
             header = known;
         }
         return ColumnVector.Shape.read(ByteBuffer.wrap(known).position(headerBytes(vector)));
@@ -93,11 +103,12 @@ final class SegmentFile {
 
     private ColumnVector.Bytes arrays(int vector) {
         return (position, count) -> {
-            long start = headerBytes(vectors);
+            long start = position;
             for (int i = 0; count > 0 && i < vector; i++) {
                 start += shape(i).arrayBytes();
             }
-            return file.read(start + position, count);
+            CompressedBlocks known = blocks;
+            return known == null ? file.read(headerBytes(vectors) + start, count) : known.read(start, count);
         };
     }
 

@@ -169,6 +169,18 @@ class TableFolderTest {
         assertThat(second.isDamaged()).isTrue();
     }
 
+    /** Its last row spans two compressed blocks. */
+    @Test
+    void formatVersion3StillOpens() throws Exception {
+        RowTable rows = restoreCopy(
+                        Path.of(getClass().getResource("checkpoint-3").toURI()),
+                        ModelTable.codec(true, ModelTable.INDEXES))
+                .rows();
+
+        assertThat(ModelTable.json(rows.get(ModelTable.key(3))))
+                .isEqualTo("{\"id\":3,\"country\":\"" + "Per3".repeat(500) + "\",\"revenue\":-20.50,\"rank\":null}");
+    }
+
     @Test
     void formatVersion2StillOpens() throws Exception {
         RowTable rows = restoreCopy(
