@@ -10,4 +10,9 @@ public interface CompactionHolds {
 
     /** The first offset of each partition that has to stay; {@code Long.MAX_VALUE} if none has. Called once for each pass over the logs. */
     ToLongFunction<TopicPartition> read();
+
+    /** How many keys of a topic have a value; 0 if that is not known. A topic that has hardly more records is not compacted. */
+    default long liveKeys(String topic) {
+        return 0;
+    }
 }

@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
 final class LogCompactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogCompactor.class);
 
+    private static final double MIN_LIVE_FRACTION = 0.9;
+
     private final LogCleaner idle;
     private final LogCleanerManager manager;
     private final LogDirFailureChannel diskFailures;
@@ -149,7 +151,7 @@ final class LogCompactor implements AutoCloseable {
         long cleanEnd = due.firstDirtyOffset();
         try {
             LogToClean allowed = before(firstHeld.applyAsLong(due.topicPartition()), due);
-            if (allowed != null) {
+            if (allowed != null && !isNearlyCompact(log)) {
                 cleanEnd = cleaner.clean(allowed).getKey();
             }
         } catch (LogCleaningAbortedException | KafkaStorageException e) {
@@ -162,6 +164,16 @@ final class LogCompactor implements AutoCloseable {
             manager.doneCleaning(due.topicPartition(), log.parentDirFile(), cleanEnd);
         }
         return cleanEnd > due.firstDirtyOffset();
+    }
+
+    /** Kafka takes all new records for obsolete, and so would copy a table that only grows each time it has doubled. */
+    private boolean isNearlyCompact(UnifiedLog log) {
+        String topic = log.topicPartition().topic();
+        long records = idle.logs().values().stream()
+                .filter(each -> each.topicPartition().topic().equals(topic))
+                .mapToLong(UnifiedLog::logEndOffset)
+                .sum();
+        return log.config().maxCompactionLagMs == Long.MAX_VALUE && holds.liveKeys(topic) > MIN_LIVE_FRACTION * records;
     }
 
     /** The segments that end before an offset; null if they are not worth a copy of the log. */

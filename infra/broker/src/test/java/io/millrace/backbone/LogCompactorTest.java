@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -24,6 +25,7 @@ class LogCompactorTest {
     private static final TopicPartition HELD = new TopicPartition("held", 0);
 
     private final AtomicLong firstHeld = new AtomicLong(3);
+    private final AtomicLong tableRows = new AtomicLong(7);
 
     @TempDir
     Path folder;
@@ -44,12 +46,35 @@ class LogCompactorTest {
         }
     }
 
+    @Test
+    void leavesATopicAloneWhileItsTableHasAsManyRows() throws Exception {
+        try (EmbeddedBroker broker = start()) {
+            fill(broker, "table");
+            fill(broker, "free");
+            awaitOffsets(broker, "free", 5L, 6L);
+            awaitOffsets(broker, "table", 0L, 1L, 2L, 3L, 4L, 5L, 6L);
+
+            tableRows.set(1);
+            awaitOffsets(broker, "table", 5L, 6L);
+        }
+    }
+
     private EmbeddedBroker start() {
         return EmbeddedBroker.start(
                 BrokerOptions.onAnyPort()
                         .withDataDirectory(folder)
                         .withBrokerSettings(Map.of("log.cleaner.backoff.ms", "20")),
-                () -> partition -> partition.equals(HELD) ? firstHeld.get() : Long.MAX_VALUE);
+                new CompactionHolds() {
+                    @Override
+                    public ToLongFunction<TopicPartition> read() {
+                        return partition -> partition.equals(HELD) ? firstHeld.get() : Long.MAX_VALUE;
+                    }
+
+                    @Override
+                    public long liveKeys(String topic) {
+                        return topic.equals("table") ? tableRows.get() : 0;
+                    }
+                });
     }
 
     /** Seven versions of one key from long ago, each in a segment of its own. */

@@ -26,6 +26,11 @@ public interface CommitSubscriber {
      */
     CompletableFuture<Void> readUpTo(List<Topic> next);
 
+    /** The rows of the table of a topic; 0 if there is none. */
+    default long rowCount(String topic) {
+        return 0;
+    }
+
     /** The log has stopped writing a topic, so its table may have to read rows from it. */
     void released(String topic);
 

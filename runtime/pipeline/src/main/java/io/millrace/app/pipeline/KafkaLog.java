@@ -1,7 +1,6 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.backbone.BrokerOptions;
-import io.millrace.backbone.CompactionHolds;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
 import io.millrace.connect.commits.CommitLog;
@@ -63,11 +62,11 @@ public final class KafkaLog implements AutoCloseable {
         if (outside != null) {
             options = options.withOutside(outside);
         }
+        TableCompaction compaction = new TableCompaction(dataDirectory);
         EmbeddedBroker broker = EmbeddedBroker.start(
                 options.withOnFailure(failure -> terminal.say("error: the broker has failed: " + failure.getMessage())),
-                dataDirectory == null
-                        ? CompactionHolds.NONE
-                        : () -> new ReplayHolds(dataDirectory.resolve("pipelines")));
+                compaction);
+        compaction.brokerStarted(broker.bootstrapServers());
         CommitLog commits;
         try {
             commits = CommitLog.open(broker.shareLog());

@@ -60,6 +60,11 @@ final class TableSubscriber implements CommitSubscriber {
     }
 
     @Override
+    public long rowCount(String topic) {
+        return tables.rowCount(topic);
+    }
+
+    @Override
     public void released(String topic) {
         var unused = tables.current(List.of(topic));
     }

@@ -83,6 +83,12 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
         follower.setMetadataListener(this::checkTopicIds);
     }
 
+    /** The rows of the table of a topic; 0 if there is none. */
+    public long rowCount(String topic) {
+        Sink sink = sinks.get(topic);
+        return sink == null ? 0 : sink.table.counts().rows();
+    }
+
     private static @Nullable CheckpointDirectory claim(@Nullable Path folder) {
         try {
             return folder == null ? null : CheckpointDirectory.claim(folder);
