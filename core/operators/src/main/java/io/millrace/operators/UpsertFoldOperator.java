@@ -1,6 +1,8 @@
 package io.millrace.operators;
 
 import io.millrace.data.Batch;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
@@ -126,8 +128,8 @@ public final class UpsertFoldOperator implements Operator {
         void emit(Output output) {
             RowChanges upserts = new RowChanges();
             for (int key = 0; key < keys.slotLimit(); key++) {
-                int added = newest(key, true);
-                int removed = newest(key, false);
+                int added = remaining(key, true);
+                int removed = remaining(key, false);
                 if (added != NONE) {
                     upserts.add(added, removed == NONE ? Batch.INSERT : Batch.UPDATE_AFTER);
                 } else if (removed != NONE) {
@@ -137,12 +139,21 @@ public final class UpsertFoldOperator implements Operator {
             upserts.emit(rows, output);
         }
 
-        private int newest(int key, boolean adds) {
-            int change = heads[key];
-            while (change != NONE && isAddition.get(change) != adds) {
-                change = next[change];
+        private int remaining(int key, boolean adds) {
+            int found = NONE;
+            for (int change = heads[key]; change != NONE; change = next[change]) {
+                if (isAddition.get(change) != adds) {
+                    continue;
+                } else if (found != NONE) {
+                    throw new MillraceException(
+                            ErrorCode.DATA,
+                            "the query has given two rows for one key of its table, although the planner had derived that key as unique",
+                            "Please report this. Until it is fixed, SET 'table.exec.sink.upsert-materialize' = 'FORCE' keeps the last row of each key.",
+                            null);
+                }
+                found = change;
             }
-            return change;
+            return found;
         }
     }
 }

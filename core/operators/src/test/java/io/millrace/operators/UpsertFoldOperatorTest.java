@@ -1,6 +1,7 @@
 package io.millrace.operators;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.Output;
@@ -60,6 +61,16 @@ class UpsertFoldOperatorTest {
                                                 : TestRow.insert(key, result.get(key)))
                                 .toList());
             }
+        }
+    }
+
+    @Test
+    void twoRowsForOneKeyFail() {
+        try (Operator fold = UpsertFoldOperator.factory(TYPE, new int[] {0}).create()) {
+            fold.process(
+                    0, TestRows.batch(TYPE, List.of(TestRow.insert(1, 1), TestRow.updateAfter(1, 2))), batch -> {});
+
+            assertThatThrownBy(() -> fold.endEpoch(batch -> {})).hasMessageContaining("two rows for one key");
         }
     }
 }

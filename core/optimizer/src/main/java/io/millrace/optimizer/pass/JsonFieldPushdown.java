@@ -5,6 +5,7 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Scalars.children;
 import static io.millrace.optimizer.logical.Scalars.mapChildren;
+import static io.millrace.optimizer.logical.Scalars.operator;
 import static io.millrace.optimizer.logical.Scalars.readsOnly;
 import static io.millrace.optimizer.logical.Scalars.references;
 
@@ -31,6 +32,9 @@ import java.util.Set;
  */
 public final class JsonFieldPushdown {
     private static final Set<String> EXTRACTIONS = Set.of("jsonMember", "jsonElement", "jsonPath");
+
+    /** Their later operands are not evaluated for every row. */
+    private static final Set<String> CONDITIONAL = Set.of("CASE", "IF", "IFNULL", "COALESCE", "AND", "OR");
 
     private final PlanningContext context;
 
@@ -88,6 +92,9 @@ public final class JsonFieldPushdown {
     private static void addWholeUses(Expression value, Set<Integer> whole) {
         if (value instanceof InputReference column) {
             whole.add(column.index());
+        } else if (CONDITIONAL.contains(operator(value))) {
+            addWholeUses(children(value).get(0), whole);
+            children(value).stream().skip(1).forEach(guarded -> whole.addAll(references(guarded)));
         } else if (!isExtraction(value)) {
             children(value).forEach(child -> addWholeUses(child, whole));
         }

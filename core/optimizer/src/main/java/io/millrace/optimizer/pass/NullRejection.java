@@ -5,7 +5,6 @@ import static io.millrace.optimizer.logical.Scalars.isComparison;
 import static io.millrace.optimizer.logical.Scalars.operand;
 import static io.millrace.optimizer.logical.Scalars.operator;
 
-import io.millrace.optimizer.logical.Effects;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
@@ -18,9 +17,6 @@ import java.util.Set;
 final class NullRejection {
     private static final Set<String> STRICT =
             Set.of("+", "-", "*", "/", "NOT", "CAST", "LIKE", "UPPER", "LOWER", "ABS", "ONLY_VALUE");
-
-    private static final Set<String> ARITHMETIC =
-            Set.of("numericAdd", "numericSubtract", "numericMultiply", "numericDivide");
 
     private NullRejection() {}
 
@@ -55,11 +51,9 @@ final class NullRejection {
         boolean isStrict = isComparison(value)
                 || STRICT.contains(operator(value))
                 || value instanceof FieldAccess
-                || Effects.isTotalKernel(value)
                 || (value instanceof Call call
                         && Kernel.of(call.function())
-                                .filter(kernel ->
-                                        ARITHMETIC.contains(kernel.method().getName()))
+                                .filter(kernel -> !kernel.acceptsNull())
                                 .isPresent());
         return isStrict && children(value).stream().anyMatch(operand -> isNull(operand, nulls));
     }

@@ -133,6 +133,8 @@ final class Sinks {
     private boolean canFold(InsertNode node) {
         InsertNode.Target target = node.target();
         return target.isMaintained()
+                && settings.get(ExecutionConfigOptions.TABLE_EXEC_SINK_UPSERT_MATERIALIZE)
+                        == ExecutionConfigOptions.UpsertMaterialize.AUTO
                 && (target.onConflict() == null || target.onConflict().equals("DEDUPLICATE"))
                 && settings.get(ExecutionConfigOptions.IDLE_STATE_RETENTION).isZero()
                 && Keys.of(node.input()).areIn(Column.ids(map(target.key(), node.operands()::get)))

@@ -92,6 +92,8 @@ class PostgresDialectTest {
         assertThat(joinsWithDocument("SELECT upper(doc -> 'a' ->> 'b'), doc #>> '{c,0}'" + joins))
                 .isZero();
         assertThat(joinsWithDocument("SELECT doc, doc ->> 'b'" + joins)).isEqualTo(2);
+        assertThat(joinsWithDocument("SELECT CASE WHEN t.id > 1 THEN doc ->> 'b' END" + joins))
+                .isEqualTo(2);
         assertThat(joinsWithDocument("SELECT doc ->> 'b' FROM rates r LEFT JOIN t ON r.id = t.id"))
                 .isOne();
     }
