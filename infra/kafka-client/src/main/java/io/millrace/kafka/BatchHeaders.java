@@ -13,11 +13,6 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 public final class BatchHeaders {
     private static final int PRODUCER_ID = 43;
     private static final short TRANSACTIONAL = 0x10;
-    private static final short LZ4 = 3;
-    private static final short ZSTD = 4;
-
-    /** Zstandard leaves half as much of JSON as LZ4 does, but costs more to set up for each batch. */
-    private static final int MIN_ZSTD_BYTES = 64 << 10;
 
     private BatchHeaders() {}
 
@@ -42,10 +37,7 @@ public final class BatchHeaders {
 
     /** One batch with its records compressed. Its checksum is invalid until it gets a producer. */
     public static byte[] compressed(ByteBuffer plain) {
-        boolean isSmall = plain.limit() < MIN_ZSTD_BYTES;
-        Compression codec = isSmall
-                ? Compression.lz4().build()
-                : Compression.zstd().level(1).build();
+        Compression codec = Compression.lz4().build();
         ByteBufferOutputStream out = new ByteBufferOutputStream(RecordBatches.HEADER_BYTES + plain.limit() / 2);
         out.write(plain.array(), plain.arrayOffset(), RecordBatches.HEADER_BYTES);
         try (OutputStream records = codec.wrapForOutput(out, RecordBatches.VERSION)) {
@@ -58,7 +50,7 @@ public final class BatchHeaders {
         }
         return ByteBuffer.wrap(Arrays.copyOf(out.buffer().array(), out.position()))
                 .putInt(RecordBatches.LENGTH, out.position() - RecordBatches.LEADER_EPOCH)
-                .putShort(RecordBatches.ATTRIBUTES, isSmall ? LZ4 : ZSTD)
+                .putShort(RecordBatches.ATTRIBUTES, RecordBatches.LZ4)
                 .array();
     }
 }

@@ -47,6 +47,8 @@ public final class RecordBatches {
     private static final int TRANSACTIONAL = 0x10;
     private static final int CONTROL = 0x20;
 
+    static final short LZ4 = 3;
+
     public static final byte VERSION = 2;
 
     /** A small batch can expand to any size. Reading stops within a batch once this much is decompressed. */
@@ -284,7 +286,7 @@ public final class RecordBatches {
         return switch (codec) {
             case 1 -> Compression.gzip().build();
             case 2 -> Compression.snappy().build();
-            case 3 -> Compression.lz4().build();
+            case LZ4 -> Compression.lz4().build();
             case 4 -> Compression.zstd().build();
             default -> throw new IOException("the record batch has the unknown codec " + codec);
         };

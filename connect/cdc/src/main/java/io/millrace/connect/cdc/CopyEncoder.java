@@ -1,13 +1,13 @@
 package io.millrace.connect.cdc;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.base.Json;
 import io.millrace.connect.feed.FeedEvent;
 import io.millrace.connect.feed.FeedStream;
+import io.millrace.connect.format.ByteSink;
+import io.millrace.connect.format.JsonText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,9 +31,11 @@ final class CopyEncoder {
     private final JsonNode[] values;
     private final int[] key;
     private final int[] freeScales;
-    private final ByteArrayBuilder buffer = new ByteArrayBuilder();
-    private final JsonGenerator json;
-    private final SerializerProvider serializers = Json.mapper().getSerializerProviderInstance();
+    private final ByteSink buffer = new ByteSink();
+
+    /** For each column {@code "name":}. */
+    private final byte[][] labels;
+
     private final Map<String, Integer> places = new HashMap<>();
     private Map<String, String> headers;
     private int[] written = {};
@@ -48,8 +50,7 @@ final class CopyEncoder {
     record Column(String name, String type, String expression, BinaryValues.Decoder decoder) {}
 
     /** @param columns they include the key, unless the table has none */
-    CopyEncoder(PostgresCopy.Request request, List<Column> columns, Map<String, String> headers, long timeMillis)
-            throws IOException {
+    CopyEncoder(PostgresCopy.Request request, List<Column> columns, Map<String, String> headers, long timeMillis) {
         this.request = request;
         this.columns = columns;
         this.source = ChangeRecords.table(headers);
@@ -59,7 +60,13 @@ final class CopyEncoder {
         this.values = new JsonNode[all.size()];
         this.key = request.key().stream().mapToInt(all::indexOf).toArray();
         this.freeScales = indexes(Conversions.withFreeScale(request.inspection().tables()));
-        this.json = Json.mapper().createGenerator(buffer).setRootValueSeparator(null);
+        this.labels = new byte[all.size()][];
+        for (int i = 0; i < labels.length; i++) {
+            buffer.clear();
+            JsonText.write(all.get(i), buffer);
+            buffer.put((byte) ':');
+            labels[i] = buffer.toByteArray();
+        }
         writeOnly(all);
     }
 
@@ -104,15 +111,30 @@ final class CopyEncoder {
     }
 
     private byte[] object(int[] fields) throws IOException {
-        buffer.reset();
-        json.writeStartObject();
+        buffer.clear();
+        buffer.put((byte) '{');
         for (int i : fields) {
-            json.writeFieldName(columns.get(i).name());
-            values[i].serialize(json, serializers);
+            if (buffer.size() > 1) {
+                buffer.put((byte) ',');
+            }
+            buffer.put(labels[i]);
+            write(values[i]);
         }
-        json.writeEndObject();
-        json.flush();
+        buffer.put((byte) '}');
         return buffer.toByteArray();
+    }
+
+    /** The bytes are Jackson's, like those of the same value from the log. */
+    private void write(JsonNode value) throws IOException {
+        if (value instanceof TextNode text) {
+            JsonText.write(text.textValue(), buffer);
+        } else if (value.isInt() || value.isLong() || value.isShort()) {
+            buffer.putDecimal(value.longValue());
+        } else if (value.isNull() || value.isBoolean()) {
+            buffer.putAscii(value.asText());
+        } else {
+            buffer.put(Json.mapper().writeValueAsBytes(value));
+        }
     }
 
     int rows() {

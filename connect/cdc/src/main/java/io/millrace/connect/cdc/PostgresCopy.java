@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  */
 final class PostgresCopy implements AutoCloseable {
     /** A batch ends with the row that exceeds this. */
-    static final int BATCH_BYTES = 2 << 20;
+    static final int BATCH_BYTES =
+            (int) Math.max(2 << 20, Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 256));
 
     private static final Logger LOG = LoggerFactory.getLogger(PostgresCopy.class);
 

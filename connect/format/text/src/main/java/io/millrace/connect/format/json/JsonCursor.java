@@ -168,6 +168,7 @@ final class JsonCursor {
         int i = from;
         int end = limit;
         boolean escaped = false;
+        boolean hasOtherEscapes = false;
         long high = 0;
         while (true) {
             if (i + Long.BYTES <= end) {
@@ -193,6 +194,7 @@ final class JsonCursor {
             if (value == '\\') {
                 escaped = true;
                 i++;
+                hasOtherEscapes |= i < end && in[i] != '"';
             }
             i++;
         }
@@ -203,7 +205,7 @@ final class JsonCursor {
         if ((high & HIGH_BITS) != 0) {
             checkUtf8(from, i);
         }
-        if (escaped) {
+        if (hasOtherEscapes) {
             checkEscapes(from, i);
         }
     }
@@ -393,12 +395,15 @@ final class JsonCursor {
         int out = at;
         int i = tokenStart;
         while (i < tokenEnd) {
-            byte value = bytes[i++];
-            if (value != '\\') {
-                into[out++] = value;
+            if (bytes[i] != '\\') {
+                int plain = ByteSearch.indexOf(bytes, i, tokenEnd, (byte) '\\') - i;
+                System.arraycopy(bytes, i, into, out, plain);
+                out += plain;
+                i += plain;
                 continue;
             }
-            byte escape = bytes[i++];
+            byte escape = bytes[i + 1];
+            i += 2;
             switch (escape) {
                 case 'b' -> into[out++] = '\b';
                 case 'f' -> into[out++] = '\f';

@@ -1,6 +1,7 @@
 package io.millrace.connect.format.json;
 
 import io.millrace.connect.format.ByteSink;
+import io.millrace.connect.format.JsonText;
 import io.millrace.data.Column;
 import io.millrace.data.ObjectColumn;
 import java.util.Objects;

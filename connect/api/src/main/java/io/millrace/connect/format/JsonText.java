@@ -1,11 +1,10 @@
-package io.millrace.connect.format.json;
+package io.millrace.connect.format;
 
-import io.millrace.connect.format.ByteSink;
 import io.millrace.data.ByteSearch;
 import java.nio.charset.StandardCharsets;
 
 /** Strings in quotes, with the escapes that Jackson writes. */
-final class JsonText {
+public final class JsonText {
     private static final byte[] HEXADECIMAL = "0123456789ABCDEF".getBytes(StandardCharsets.US_ASCII);
 
     private static final long ONES = ByteSearch.repeated(1);
@@ -17,10 +16,10 @@ final class JsonText {
     private JsonText() {}
 
     /** Writes the UTF-8 in {@code [from, to)}. */
-    static void write(byte[] in, int from, int to, ByteSink into) {
+    public static void write(byte[] in, int from, int to, ByteSink into) {
         into.put((byte) '"');
         int copied = from;
-        for (int i = endOfPlain(in, from, to); i < to; i++) {
+        for (int i = endOfPlain(in, from, to); i < to; i = in[i] < 0 ? i + 1 : endOfPlain(in, i + 1, to)) {
             byte value = in[i];
             boolean plain = value >= ' ' ? (value != '"' && value != '\\') : (value < 0 && (value & 0xF8) != 0xF0);
             if (plain) {
@@ -49,13 +48,13 @@ final class JsonText {
             long word = ByteSearch.word(in, i);
             long found = (word - SPACES) | ((word ^ QUOTES) - ONES) | ((word ^ BACKSLASHES) - ONES) | word;
             if ((found & HIGH_BITS) != 0) {
-                break;
+                return i + ByteSearch.before(found & HIGH_BITS);
             }
         }
         return i;
     }
 
-    static void write(String text, ByteSink into) {
+    public static void write(String text, ByteSink into) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         write(bytes, 0, bytes.length, into);
     }
