@@ -2,6 +2,7 @@ package io.millrace.data;
 
 import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.data.TimestampData;
+import org.apache.flink.table.data.binary.BinaryStringData;
 import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
@@ -32,7 +33,12 @@ public final class Values {
         return ((ObjectColumn) column).get(row);
     }
 
-    static Object fromInt(int value, LogicalTypeRoot root) {
+    /** The value takes the array over. */
+    public static Object fromBytes(byte[] bytes, LogicalType type) {
+        return isBinary(type.getTypeRoot()) ? bytes : BinaryStringData.fromBytes(bytes);
+    }
+
+    public static Object fromInt(int value, LogicalTypeRoot root) {
         if (root == LogicalTypeRoot.TINYINT) {
             return (byte) value;
         }

@@ -92,6 +92,39 @@ public final class IntPages {
         }
     }
 
+    /** The same for longs. Returns false if any of them was truncated. */
+    boolean trySet(int[] slots, long[] values, int[] rows, int count) {
+        int[][] to = pages;
+        long lostBits = 0;
+        for (int i = 0; i < count; i++) {
+            long value = values[rows[i]];
+            lostBits |= value ^ (int) value;
+            to[slots[i] >>> PAGE_BITS][slots[i] & PAGE_MASK] = (int) value;
+        }
+        return lostBits == 0;
+    }
+
+    long[] gatherLongs(int[] slots, int count) {
+        int[][] from = pages;
+        long[] gathered = new long[count];
+        for (int i = 0; i < count; i++) {
+            gathered[i] = from[slots[i] >>> PAGE_BITS][slots[i] & PAGE_MASK];
+        }
+        return gathered;
+    }
+
+    /** Writes the bytes that {@link LongPages#write} would. */
+    void writeLongs(int slots, SlotBits zeros, DataOutput out) throws IOException {
+        long[] page = new long[Math.min(PAGE_SLOTS, slots)];
+        for (int first = 0; first < slots; first += PAGE_SLOTS) {
+            int count = Math.min(PAGE_SLOTS, slots - first);
+            for (int i = 0; i < count; i++) {
+                page[i] = zeros.get(first + i) ? 0 : get(first + i);
+            }
+            StateOutput.writeLongs(page, 0, count, out);
+        }
+    }
+
     /** Writes the first {@code slots} values; the number of them is known to who reads. */
     public void write(int slots, DataOutput out) throws IOException {
         for (int slot = 0; slot < slots; slot += PAGE_SLOTS) {

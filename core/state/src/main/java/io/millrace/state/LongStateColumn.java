@@ -5,19 +5,40 @@ import io.millrace.data.LongColumn;
 import java.io.DataOutput;
 import java.io.IOException;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.jspecify.annotations.Nullable;
 
-/** Values of {@link LongColumn} by slot. */
+/** Values of {@link LongColumn} by slot. They take four bytes each until one needs more, which most ids and amounts never do. */
 public final class LongStateColumn extends StateColumn {
     private final LongPages values = new LongPages(0);
 
+    /** Null once they are in {@link #values}. */
+    private @Nullable IntPages narrow = new IntPages(0);
+
     public long get(int slot) {
-        return values.get(slot);
+        IntPages ints = narrow;
+        return ints != null ? ints.get(slot) : values.get(slot);
     }
 
     /** Sets a value; the slot is not null afterwards. */
     public void set(int slot, long value) {
-        values.set(slot, value);
+        IntPages ints = narrow;
+        if (ints != null && (int) value == value) {
+            ints.set(slot, (int) value);
+        } else {
+            if (ints != null) {
+                widen(ints);
+            }
+            values.set(slot, value);
+        }
         clearNull(slot);
+    }
+
+    private void widen(IntPages ints) {
+        narrow = null;
+        values.ensureCapacity(ints.capacity());
+        for (int slot = 0; slot < ints.capacity(); slot++) {
+            values.set(slot, ints.get(slot));
+        }
     }
 
     @Override
@@ -35,7 +56,14 @@ public final class LongStateColumn extends StateColumn {
             super.set(slots, from, rows, count);
             return;
         }
-        values.set(slots, ((LongColumn) from).values(), rows, count);
+        long[] given = ((LongColumn) from).values();
+        IntPages ints = narrow;
+        if (ints != null && !ints.trySet(slots, given, rows, count)) {
+            widen(ints);
+        }
+        if (narrow == null) {
+            values.set(slots, given, rows, count);
+        }
         clearNulls(slots, count);
     }
 
@@ -55,7 +83,7 @@ public final class LongStateColumn extends StateColumn {
         }
         long[] wanted = ((LongColumn) other).values();
         for (int row = 0; row < count; row++) {
-            if (slots[row] >= 0 && values.get(slots[row]) != wanted[row]) {
+            if (slots[row] >= 0 && get(slots[row]) != wanted[row]) {
                 slots[row] = -1;
             }
         }
@@ -63,21 +91,32 @@ public final class LongStateColumn extends StateColumn {
 
     @Override
     public LongColumn gather(int[] slots, int count) {
-        return new LongColumn(values.gather(slots, count), gatherNulls(slots, count), count);
+        return new LongColumn(
+                narrow != null ? narrow.gatherLongs(slots, count) : values.gather(slots, count),
+                gatherNulls(slots, count),
+                count);
     }
 
     @Override
     void writeValues(int slots, SlotBits absent, LogicalType type, DataOutput out) throws IOException {
-        values.write(slots, absent, out);
+        if (narrow != null) {
+            narrow.writeLongs(slots, absent, out);
+        } else {
+            values.write(slots, absent, out);
+        }
     }
 
     @Override
     void resize(int slots) {
-        values.ensureCapacity(slots);
+        if (narrow != null) {
+            narrow.ensureCapacity(slots);
+        } else {
+            values.ensureCapacity(slots);
+        }
     }
 
     @Override
     long valueBytes() {
-        return values.sizeBytes();
+        return narrow != null ? narrow.sizeBytes() : values.sizeBytes();
     }
 }

@@ -16,16 +16,19 @@ import io.millrace.data.LongColumn;
 import io.millrace.data.LongColumnBuilder;
 import io.millrace.data.ObjectColumn;
 import io.millrace.data.PhysicalType;
+import io.millrace.data.Values;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.apache.flink.api.common.typeutils.TypeSerializer;
 import org.apache.flink.core.memory.DataInputDeserializer;
 import org.apache.flink.core.memory.DataOutputSerializer;
+import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.runtime.typeutils.InternalSerializers;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
@@ -57,14 +60,15 @@ public final class RowCodec {
     public void write(Column[] columns, int row, RecordWriter out) {
         for (int i = 0; i < serializers.length; i++) {
             Column column = columns[i];
-            if (column.isNull(row)) {
-                out.writeByte(0);
-            } else if (column instanceof LongColumn longs) {
+            // The common classes come first, so that their calls are inlined.
+            if (column instanceof LongColumn longs && !longs.isNull(row)) {
                 writeNumber(longs.get(row), out);
-            } else if (column instanceof BytesColumn bytes) {
+            } else if (column instanceof BytesColumn bytes && !bytes.isNull(row)) {
                 out.writeCount(bytes.length(row) + 1L).write(bytes.bytes(), bytes.start(row), bytes.length(row));
-            } else if (column instanceof IntColumn ints) {
+            } else if (column instanceof IntColumn ints && !ints.isNull(row)) {
                 writeNumber(ints.get(row), out);
+            } else if (column.isNull(row)) {
+                out.writeByte(0);
             } else if (column instanceof DoubleColumn doubles) {
                 writeNumber(Double.doubleToLongBits(doubles.get(row)), out);
             } else if (column instanceof FloatColumn floats) {
@@ -75,6 +79,47 @@ public final class RowCodec {
                 writeObject(i, Objects.requireNonNull(((ObjectColumn) column).get(row)), out);
             }
         }
+    }
+
+    /** Writes one of Flink's internal data structures, as the only column of a row. */
+    public void writeValue(@Nullable Object value, RecordWriter out) {
+        PhysicalType physical = PhysicalType.of(types.get(0));
+        if (value == null) {
+            out.writeByte(0);
+        } else if (physical == PhysicalType.OBJECT) {
+            writeObject(0, value, out);
+        } else if (physical == PhysicalType.BYTES) {
+            byte[] bytes = value instanceof StringData string ? string.toBytes() : (byte[]) value;
+            out.writeCount(bytes.length + 1L).write(bytes);
+        } else {
+            writeNumber(
+                    switch (physical) {
+                        case BOOLEAN -> (Boolean) value ? 1 : 0;
+                        case FLOAT -> Float.floatToIntBits(((Number) value).floatValue());
+                        case DOUBLE -> Double.doubleToLongBits(((Number) value).doubleValue());
+                        default -> Values.toLong(value);
+                    },
+                    out);
+        }
+    }
+
+    /** Reads what {@link #writeValue} wrote. */
+    public @Nullable Object readValue(RecordReader in) {
+        int length = in.readSize() - 1;
+        if (length < 0) {
+            return null;
+        }
+        int start = in.skip(length);
+        LogicalType type = types.get(0);
+        return switch (PhysicalType.of(type)) {
+            case BOOLEAN -> length > 0;
+            case INT -> Values.fromInt((int) number(in.bytes(), start, length), type.getTypeRoot());
+            case LONG -> Values.fromLong(number(in.bytes(), start, length), type);
+            case FLOAT -> Float.intBitsToFloat((int) number(in.bytes(), start, length));
+            case DOUBLE -> Double.longBitsToDouble(number(in.bytes(), start, length));
+            case BYTES -> Values.fromBytes(Arrays.copyOfRange(in.bytes(), start, start + length), type);
+            case OBJECT -> readObject(0, in.bytes(), start, length);
+        };
     }
 
     private static void writeNumber(long value, RecordWriter out) {
@@ -146,12 +191,15 @@ public final class RowCodec {
         } else if (builder instanceof BooleanColumnBuilder booleans) {
             booleans.append(length > 0);
         } else {
-            try {
-                builder.appendInternal(
-                        serializer(column).deserialize(new DataInputDeserializer(in.bytes(), start, length)));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            builder.appendInternal(readObject(column, in.bytes(), start, length));
+        }
+    }
+
+    private Object readObject(int column, byte[] bytes, int start, int length) {
+        try {
+            return serializer(column).deserialize(new DataInputDeserializer(bytes, start, length));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.Column;
+import io.millrace.data.LongColumn;
 import io.millrace.data.Values;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,8 +18,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
+import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.TimestampType;
 import org.apache.flink.table.types.logical.VarCharType;
@@ -105,5 +108,24 @@ class CompactColumnsTest {
         String uuid = "00000001" + "00" + "ffffffff" + "0000000101" + "f7e6d5c4b3a29180" + "08192a3b4c5d6e7f";
         String time = "00000001" + "00" + "0000000c" + "0000000000000005" + "00000005";
         assertHas(restored(HexFormat.of().parseHex(header + uuid + time)), 0, row(ID, 5));
+    }
+
+    @Test
+    void longsTakeFourBytesUntilOneNeedsMore() throws IOException {
+        int[] slots = IntStream.range(0, 16_384).toArray();
+        long[] values = new Random(79).ints(slots.length).asLongStream().toArray();
+        RowTable table = new RowTable(List.of(new BigIntType()));
+        table.allocate(slots, slots.length);
+        table.set(slots, Batch.of(slots.length, new LongColumn(values, null, slots.length)), slots, slots.length);
+        assertThat(table.sizeBytes()).isLessThan(5L * slots.length);
+        byte[] narrow = snapshot(table);
+
+        LongStateColumn column = (LongStateColumn) table.column(0);
+        column.set(slots, new LongColumn(new long[] {values[0], 1L << 31}, null, 2), slots, 2);
+        assertThat(column.get(1)).isEqualTo(1L << 31);
+        column.set(1, values[1]);
+
+        assertThat(column.gather(slots, slots.length).values()).isEqualTo(values);
+        assertThat(snapshot(table)).isEqualTo(narrow);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.operators.aggregate;
 
+import io.millrace.data.BytesColumn;
 import io.millrace.data.Column;
 import io.millrace.data.ColumnBuilder;
 import io.millrace.data.Values;
@@ -19,7 +20,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
-import org.apache.flink.table.data.binary.BinaryStringData;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
 
@@ -129,11 +129,10 @@ final class ValueBags {
             return;
         }
         RecordWriter record = new RecordWriter();
-        ColumnBuilder builder = ColumnBuilder.of(valueType);
         for (int slot = recent.nextSetBit(0); slot >= 0; slot = recent.nextSetBit(slot + 1)) {
             ValueBag bag = open[slot];
             if (bag != null && bag.size() <= MAX_PACKED_VALUES) {
-                encode(bag, builder, record.clear());
+                encode(bag, record.clear());
                 remove(slot);
                 packed().set(slot, record.buffer(), 0, record.size());
             }
@@ -157,26 +156,28 @@ final class ValueBags {
     }
 
     /** Bytes: the delimiter, the number of values, these, and the occurrences of each. */
-    private void encode(ValueBag bag, ColumnBuilder builder, RecordWriter out) {
+    private void encode(ValueBag bag, RecordWriter out) {
         List<@Nullable Object> values = new ArrayList<>(bag.size());
         List<Long> occurrences = new ArrayList<>(bag.size());
         bag.listTo(values, occurrences);
         out.writeBytes(bag.delimiter.getBytes(StandardCharsets.UTF_8)).writeCount(values.size());
-        values.forEach(builder::appendInternal);
-        Column[] column = {builder.build()};
-        for (int row = 0; row < values.size(); row++) {
-            codec.write(column, row, out);
+        for (Object value : values) {
+            codec.writeValue(value, out);
         }
-        occurrences.forEach(out::writeNumber);
+        for (long each : occurrences) {
+            out.writeNumber(each);
+        }
     }
 
     private void decode(RecordReader in, ValueBag bag) {
         bag.delimiter = new String(in.readBytes(), StandardCharsets.UTF_8);
-        RecordReader[] same = new RecordReader[in.readSize()];
-        Arrays.fill(same, in);
-        List<@Nullable Object> values = valuesOf(codec.read(same, same.length)[0]);
-        List<Long> occurrences = new ArrayList<>(same.length);
-        for (int row = 0; row < same.length; row++) {
+        int size = in.readSize();
+        List<@Nullable Object> values = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            values.add(codec.readValue(in));
+        }
+        List<Long> occurrences = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
             occurrences.add(in.readNumber());
         }
         addAll(bag, values, occurrences);
@@ -192,8 +193,9 @@ final class ValueBags {
 
     /** A value that does not hold on to the bytes of its batch. */
     static @Nullable Object value(Column column, LogicalType type, int row) {
-        Object value = Values.get(column, type, row);
-        return value instanceof BinaryStringData string ? string.copy() : value;
+        return column instanceof BytesColumn bytes && !bytes.isNull(row)
+                ? Values.fromBytes(bytes.copy(row), type)
+                : Values.get(column, type, row);
     }
 
     long sizeBytes() {
@@ -205,17 +207,16 @@ final class ValueBags {
 
     /** A record has whether there is a bag, and then its {@linkplain #encode bytes}. */
     void write(int[] slots, int count, RecordWriter[] records) {
-        ColumnBuilder builder = ColumnBuilder.of(valueType);
         for (int i = 0; i < count; i++) {
             records[i].writeBoolean(open[slots[i]] != null || isPacked(slots[i]));
-            write(slots[i], builder, records[i]);
+            write(slots[i], records[i]);
         }
     }
 
-    private void write(int slot, ColumnBuilder builder, RecordWriter out) {
+    private void write(int slot, RecordWriter out) {
         ValueBag bag = open[slot];
         if (bag != null) {
-            encode(bag, builder, out);
+            encode(bag, out);
         } else if (isPacked(slot)) {
             out.write(packed().bytes(slot), packed().start(slot), packed().length(slot));
         }
@@ -249,13 +250,12 @@ final class ValueBags {
      */
     void snapshot(int slotLimit, DataOutput out) throws IOException {
         RecordWriter record = new RecordWriter();
-        ColumnBuilder builder = ColumnBuilder.of(valueType);
         for (int slot = 0; slot < slotLimit; slot++) {
             ValueBag bag = open[slot];
             if (bag == null && !isPacked(slot)) {
                 out.writeInt(NO_BAG);
             } else if (bag == null || bag.size() <= MAX_PACKED_VALUES) {
-                write(slot, builder, record.clear());
+                write(slot, record.clear());
                 out.writeInt(PACKED);
                 out.writeInt(record.size());
                 out.write(record.buffer(), 0, record.size());

@@ -2,21 +2,31 @@ package io.millrace.operators.aggregate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.data.Batch;
+import io.millrace.data.Column;
+import io.millrace.data.Values;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
+import io.millrace.state.RowCodec;
+import io.millrace.testkit.TestRow;
+import io.millrace.testkit.TestRows;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.IntType;
+import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.Test;
 
 class ValueBagsTest {
@@ -78,5 +88,43 @@ class ValueBagsTest {
                 2, HexFormat.of().parseHex("ffffffff" + "fffffffe00000009" + "012c" + "02" + "0206020e" + "0202"));
         assertThat(bags.find(0)).isNull();
         assertThat(bags.get(1).result()).isEqualTo(7);
+    }
+
+    @Test
+    void singleValuesHaveTheBytesOfColumns() {
+        RowType type = TestRows.rowType(
+                "a BOOLEAN, b TINYINT, c INT, d BIGINT, e FLOAT, f DOUBLE, g STRING, h BYTES, i DECIMAL(9, 2), j DECIMAL(30, 2), k TIMESTAMP(3), l TIMESTAMP(6)");
+        BigDecimal amount = new BigDecimal("-1.25");
+        LocalDateTime time = LocalDateTime.of(1969, 1, 2, 3, 4);
+        Batch rows = TestRows.batch(
+                type,
+                List.of(
+                        TestRow.insert(
+                                true,
+                                (byte) -1,
+                                -2,
+                                Long.MIN_VALUE,
+                                -0.5f,
+                                -0.0,
+                                "é",
+                                new byte[2],
+                                amount,
+                                amount,
+                                time,
+                                time),
+                        TestRow.insert(new Object[12])));
+        for (int column = 0; column < rows.columnCount(); column++) {
+            RowCodec codec = new RowCodec(List.of(type.getTypeAt(column)));
+            for (int row = 0; row < rows.size(); row++) {
+                Object value = Values.get(rows.column(column), type.getTypeAt(column), row);
+                RecordWriter out = new RecordWriter();
+                codec.write(new Column[] {rows.column(column)}, row, out);
+                byte[] ofColumn = out.finish();
+                codec.writeValue(value, out);
+
+                assertThat(out.finish()).isEqualTo(ofColumn);
+                assertThat(codec.readValue(new RecordReader(ofColumn))).isEqualTo(value);
+            }
+        }
     }
 }
