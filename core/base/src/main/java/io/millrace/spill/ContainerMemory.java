@@ -51,6 +51,11 @@ public record ContainerMemory(long limitBytes, long heapBytes) {
         return bytesIn("/proc/" + process.pid() + "/status", "RssAnon");
     }
 
+    /** The same with the memory that files back. */
+    public static long residentBytes(ProcessHandle process) {
+        return bytesIn("/proc/" + process.pid() + "/status", "VmRSS");
+    }
+
     private static long bytesIn(String file, String field) {
         try {
             Matcher kilobytes = Pattern.compile(field + ":\\s*(\\d+)").matcher(Files.readString(Path.of(file)));

@@ -26,8 +26,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.flink.util.TimeUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,8 +45,6 @@ final class PythonWorker implements AutoCloseable {
 
     /** A smaller worker is not the reason for a full container. */
     private static final long MIN_STOPPED_BYTES = 64L << 20;
-
-    private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d+)");
 
     private final PythonModule module;
     private final PythonLimits limits;
@@ -204,8 +200,7 @@ final class PythonWorker implements AutoCloseable {
         String pid = String.valueOf(process.pid());
         try {
             if (Files.isDirectory(Path.of("/proc/self"))) {
-                Matcher kilobytes = RESIDENT.matcher(Files.readString(Path.of("/proc", pid, "status")));
-                return kilobytes.find() ? Long.parseLong(kilobytes.group(1)) << 10 : 0;
+                return ContainerMemory.residentBytes(process.toHandle());
             }
             try (InputStream in =
                     new ProcessBuilder("ps", "-o", "rss=", "-p", pid).start().getInputStream()) {
