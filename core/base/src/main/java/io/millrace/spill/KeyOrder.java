@@ -3,7 +3,7 @@ package io.millrace.spill;
 import java.util.Arrays;
 
 /** Sorts keys by their unsigned bytes. It sorts numbers that hold a few bytes of each key, which is several times faster than comparing. */
-final class KeyOrder {
+public final class KeyOrder {
     private static final int MIN_KEYS_FOR_NUMBERS = 8;
 
     private final byte[][] keys;
@@ -22,11 +22,17 @@ final class KeyOrder {
     }
 
     /** The indexes of the keys in ascending order. */
-    static int[] of(byte[][] keys) {
-        KeyOrder order = new KeyOrder(keys);
-        order.sort(0, keys.length, 0);
+    public static int[] of(byte[][] keys) {
         int[] indexes = new int[keys.length];
-        Arrays.setAll(indexes, order::index);
+        int sorted = 1;
+        for (; sorted < keys.length && Arrays.compareUnsigned(keys[sorted - 1], keys[sorted]) <= 0; sorted++) {
+            indexes[sorted] = sorted;
+        }
+        if (sorted < keys.length) {
+            KeyOrder order = new KeyOrder(keys);
+            order.sort(0, keys.length, 0);
+            Arrays.setAll(indexes, order::index);
+        }
         return indexes;
     }
 

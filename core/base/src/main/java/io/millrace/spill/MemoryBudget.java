@@ -141,6 +141,12 @@ public final class MemoryBudget {
                 > limitBytes / 2;
     }
 
+    public synchronized boolean isAnyPipelineLoading() {
+        return accounts.stream()
+                .anyMatch(account -> account.weight == LOADING_WEIGHT
+                        && account.usage.owner().kind() == Kind.PIPELINE);
+    }
+
     /** What each owner reported last. Two versions of a pipeline have the same owners. */
     public synchronized List<Usage> usage() {
         return accounts.stream().map(account -> account.usage).toList();
@@ -206,8 +212,10 @@ public final class MemoryBudget {
 
         /** A load reads its state all over, while most other state is at rest. So the others spill first. */
         public void setLoading(boolean isLoading) {
-            weight = isLoading ? LOADING_WEIGHT : 1;
-            update(this, usage);
+            if (isLoading != (weight == LOADING_WEIGHT)) {
+                weight = isLoading ? LOADING_WEIGHT : 1;
+                update(this, usage);
+            }
         }
 
         /** How much the owner may hold; {@link Long#MAX_VALUE} while everything fits. */

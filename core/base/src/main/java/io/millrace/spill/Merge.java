@@ -18,7 +18,7 @@ final class Merge {
     private static final Logger LOG = LoggerFactory.getLogger(Merge.class);
 
     private static final int MIN_INPUTS = 4;
-    static final int MAX_INPUTS = 64;
+    static final int MAX_INPUTS = 128;
 
     /** A merge holds a little over two bytes for each entry. */
     private static final int MAX_ENTRIES = 1 << 23;
@@ -28,7 +28,7 @@ final class Merge {
     /** A run is rewritten when only this fraction of it is left. */
     private static final int SPARSE_DIVISOR = 3;
 
-    private static final int DROPPED = 0x40;
+    private static final int DROPPED = 0x80;
 
     private final SpillFolder folder;
     private final RunStore.Sizes sizes;
@@ -196,7 +196,7 @@ final class Merge {
             int input = origin & (DROPPED - 1);
             int before = takenBefore.get(input).nextClearBit(ordinals[input]);
             ordinals[input] = before + 1;
-            if (origin < DROPPED) {
+            if ((origin & DROPPED) == 0) {
                 if (inputs.get(input).isTaken(before)) {
                     merged.take(ordinal);
                 }

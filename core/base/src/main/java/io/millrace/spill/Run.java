@@ -3,13 +3,14 @@ package io.millrace.spill;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable file of sorted entries, and a bit for each entry that says whether it was taken out since. */
 final class Run {
-    private static final int SEQUENTIAL_BYTES = 1 << 16;
+    private static final int SEQUENTIAL_BYTES = 1 << 15;
 
     private final SpillFile file;
     private final int entryCount;
@@ -19,6 +20,9 @@ final class Run {
     private int takenCount;
     /** Null unless the file is that of {@link SharedRows}, and this run is what one reader holds of it. */
     private @Nullable RowProjection projection;
+
+    /** Null unless this process has written the file. */
+    private byte @Nullable [] lastKey;
 
     /** Both null until the file is first read. */
     private @Nullable RunFile parts;
@@ -49,6 +53,7 @@ final class Run {
     Run view(@Nullable RowProjection newProjection, BitSet gone) {
         Run view = new Run(file, entryCount, earliestExpiryMillis, latestExpiryMillis);
         view.projection = newProjection;
+        view.lastKey = lastKey;
         view.taken.or(gone);
         view.takenCount = gone.cardinality();
         return view;
@@ -78,6 +83,15 @@ final class Run {
     void take(int ordinal) {
         taken.set(ordinal);
         takenCount++;
+    }
+
+    void setLastKey(byte[] key) {
+        lastKey = key;
+    }
+
+    /** Whether all its keys are known to be smaller. That spares the filter while keys ascend, as in the copy of a table. */
+    boolean endsBefore(byte[] key) {
+        return lastKey != null && Arrays.compareUnsigned(lastKey, key) < 0;
     }
 
     boolean mayContain(long hash, RunFile.Cache cache) {

@@ -44,6 +44,11 @@ final class RunStore implements ColdStore {
     /** @param bufferBytes entries are buffered until they take so much of the heap */
     record Sizes(int blockBytes, int blocksPerPage, int bufferBytes) {
         static final Sizes DEFAULT = new Sizes(1 << 11, 128, 1 << 18);
+
+        /** For a run that is mostly read in order: it is smaller, and cheaper to write. */
+        Sizes withLargeBlocks() {
+            return new Sizes(4 * blockBytes, blocksPerPage, bufferBytes);
+        }
     }
 
     RunStore(SpillFolder folder, Sizes sizes) {
@@ -129,6 +134,9 @@ final class RunStore implements ColdStore {
         }
         for (int newest = runs.size() - 1; newest >= 0 && missingCount > 0; newest--) {
             Run run = runs.get(newest);
+            if (run.endsBefore(keys[missing[0]])) {
+                continue;
+            }
             int left = 0;
             for (int i = 0; i < missingCount; i++) {
                 int index = missing[i];

@@ -190,6 +190,8 @@ final class RunWriter {
                 .putLong(rootPosition)
                 .array());
         flush();
-        return new Run(file, count, earliestExpiry, latestExpiry);
+        Run run = new Run(file, count, earliestExpiry, latestExpiry);
+        run.setLastKey(Arrays.copyOf(lastKey, lastKeyLength));
+        return run;
     }
 }

@@ -23,8 +23,8 @@ final class SharedRows {
     /** A snapshot contains the rows of a buffer with less than this fraction of a private one, in place of a file. */
     private static final int INLINE_DIVISOR = 4;
 
-    /** Each new key of a load is looked up in all its runs, so more than these are merged among themselves. */
-    private static final int MAX_LOADED_RUNS = 16;
+    /** A new key of a load may be looked up in all its runs, so more than these are merged among themselves. */
+    private static final int MAX_LOADED_RUNS = 32;
 
     private final RunStore.Sizes sizes;
     private final long maxBufferBytes;
@@ -139,7 +139,9 @@ final class SharedRows {
         SharedRun run = SharedRun.restored(reader.projection, own);
         reader.loaded.add(run);
         reader.rows += own.liveCount();
-        add(run);
+        runs.add(run);
+        runsSinceMerge++;
+        cache.trim(plainRuns());
         mayMerge = true;
     }
 
@@ -168,13 +170,20 @@ final class SharedRows {
 
     /** @param rows gets the reader's row of each key, or null */
     void find(Reader reader, byte[][] keys, boolean removes, byte[] @Nullable [] rows) {
+        List<SharedRun> own = runsOf(reader);
+        if (keys.length > 0) {
+            byte[] least = least(keys);
+            own.removeIf(run -> run.run().endsBefore(least));
+        }
+        if (own.isEmpty() && buffer.isEmpty()) {
+            return;
+        }
         long[] hashes = new long[keys.length];
         for (int i = 0; i < keys.length; i++) {
             Key key = new Key(keys[i]);
             hashes[i] = key.hash;
             rows[i] = buffer.isEmpty() ? null : findBuffered(reader, key, removes);
         }
-        List<SharedRun> own = runsOf(reader);
         BitSet mayBeInRuns = new BitSet();
         for (SharedRun run : own) {
             for (int i = 0; i < keys.length; i++) {
@@ -194,6 +203,14 @@ final class SharedRows {
             rows[missing[i]] = findBuffered(reader, key, removes);
         }
         runs.forEach(run -> run.run().endBatch());
+    }
+
+    private static byte[] least(byte[][] keys) {
+        byte[] least = keys[0];
+        for (byte[] key : keys) {
+            least = Arrays.compareUnsigned(key, least) < 0 ? key : least;
+        }
+        return least;
     }
 
     private List<SharedRun> runsOf(Reader reader) {
@@ -340,33 +357,41 @@ final class SharedRows {
         dropped.forEach(run -> run.run().release());
     }
 
-    /** A new or restored reader has written keys that other runs have too. Only a merge of all runs is sure to join them. */
     private void startMerge(SpillFolder folder) {
-        List<Run> all = new ArrayList<>(plainRuns());
-        List<Run> crowded = List.of();
-        for (Reader reader : readers) {
-            List<Run> loaded = reader.loaded.stream().map(SharedRun::run).toList();
-            all.removeAll(loaded);
-            crowded = loaded.size() > MAX_LOADED_RUNS ? Merge.choose(loaded, Long.MIN_VALUE, Long.MAX_VALUE) : crowded;
-        }
         long rows = readers.stream().mapToLong(reader -> reader.rows).max().orElse(0);
-        boolean hasCopies =
-                all.stream().mapToLong(Run::liveCount).sum() > rows + rows / 4 && unmergedEntries > rows / 4;
-        List<Run> smallest = hasCopies ? Merge.smallest(all, Long.MIN_VALUE) : List.of();
-        List<Run> chosen = !crowded.isEmpty()
-                ? crowded
-                : smallest.size() > 1 ? smallest : Merge.choose(all, Long.MIN_VALUE, 4L * sizes.bufferBytes());
+        List<Run> ofLoad = chooseOfOneLoad();
+        List<Run> chosen = ofLoad.isEmpty() ? chooseSettled(rows) : ofLoad;
         if (!chosen.isEmpty()) {
             List<SharedRun> inputs =
                     runs.stream().filter(run -> chosen.contains(run.run())).toList();
             SharedMerge started = new SharedMerge(folder, sizes, inputs, projections(), codec, rows);
             merge = started;
             runsSinceMerge = 0;
-            if (crowded.isEmpty() && (chosen.size() == all.size() || (hasCopies && chosen.size() < Merge.MAX_INPUTS))) {
-                unmergedEntries = 0;
-            }
             started.task().start();
         }
+    }
+
+    private List<Run> chooseOfOneLoad() {
+        return readers.stream()
+                .filter(reader -> reader.loaded.size() > MAX_LOADED_RUNS)
+                .findFirst()
+                .map(reader -> Merge.choose(
+                        reader.loaded.stream().map(SharedRun::run).toList(), Long.MIN_VALUE, Long.MAX_VALUE))
+                .orElse(List.of());
+    }
+
+    /** A new or restored reader has written keys that other runs have too. Only a merge of all runs is sure to join them. */
+    private List<Run> chooseSettled(long rows) {
+        List<Run> all = new ArrayList<>(plainRuns());
+        readers.forEach(reader -> reader.loaded.forEach(run -> all.remove(run.run())));
+        boolean hasCopies =
+                all.stream().mapToLong(Run::liveCount).sum() > rows + rows / 4 && unmergedEntries > rows / 4;
+        List<Run> smallest = hasCopies ? Merge.smallest(all, Long.MIN_VALUE) : List.of();
+        List<Run> chosen = smallest.size() > 1 ? smallest : Merge.choose(all, Long.MIN_VALUE, 4L * sizes.bufferBytes());
+        if (!chosen.isEmpty() && (chosen.size() == all.size() || (hasCopies && chosen.size() < Merge.MAX_INPUTS))) {
+            unmergedEntries = 0;
+        }
+        return chosen;
     }
 
     private void finishMerge(SharedMerge running) {

@@ -109,8 +109,8 @@ public final class SharedStore implements ColdStore {
     public void put(List<Entry> entries) {
         if (isLoading && !entries.isEmpty()) {
             // Nearly all keys that a load looks up are absent, so the filter is larger than usual.
-            Run run = reader.folder.writeOrWait(
-                    () -> RunWriter.write(entries, reader.folder, rows.sizes(), entries.size() * 3L / 2));
+            Run run = reader.folder.writeOrWait(() ->
+                    RunWriter.write(entries, reader.folder, rows.sizes().withLargeBlocks(), entries.size() * 3L / 2));
             try {
                 locked(() -> rows.addLoaded(reader, run));
             } catch (MillraceException e) {

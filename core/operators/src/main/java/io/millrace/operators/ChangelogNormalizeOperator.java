@@ -18,6 +18,7 @@ import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
 import io.millrace.state.KeyTable;
 import io.millrace.state.LongStateColumn;
+import io.millrace.state.RowCodec;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -202,6 +203,11 @@ public final class ChangelogNormalizeOperator implements Spillable {
     @Override
     public void emitResult(Output output) {
         rows.emitAll(output);
+    }
+
+    @Override
+    public @Nullable RowCodec copiedRows() {
+        return filter == null && timeColumn < 0 && !rows.expires() ? rows.rows().codec() : null;
     }
 
     @Override

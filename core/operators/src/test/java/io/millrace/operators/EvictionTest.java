@@ -16,6 +16,7 @@ import io.millrace.operators.rank.DeduplicateOperator;
 import io.millrace.operators.rank.RankOperator;
 import io.millrace.operators.window.WindowAggregateOperator;
 import io.millrace.operators.window.WindowTableFunctionOperator;
+import io.millrace.plan.ChangelogNormalize;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.IntervalJoin;
@@ -213,6 +214,18 @@ class EvictionTest {
         OperatorFactory factory = JoinOperator.factory(node, ROW, ROW, upserts, EXPRESSIONS);
         // The harness cannot fold upserts without being told their key.
         return new Case(upserts.isEmpty() ? factory : factory.emittingResult(false), output, ROW, inputs);
+    }
+
+    /** The harness says that it is loading, so new keys bypass the operator. */
+    @Test
+    void normalizations() {
+        check(random -> new Case(
+                ChangelogNormalizeOperator.factory(
+                        new ChangelogNormalize(Nodes.headerWithTtl(ROW, ttl(random)), List.of(0, 1), true, null),
+                        ROW,
+                        EXPRESSIONS),
+                ROW,
+                pick(random, List.of(Changes.INSERTS, Changes.UPSERTS))));
     }
 
     @Test

@@ -42,6 +42,7 @@ public final class ColdState implements AutoCloseable {
     private @Nullable ColdStore store;
     private long nextId = 1;
     private boolean isEvicting;
+    private boolean isLoading;
 
     /** Null except during a split. */
     private @Nullable ColdState parent;
@@ -77,6 +78,16 @@ public final class ColdState implements AutoCloseable {
     /** Whether anything was ever evicted. */
     public boolean isUsed() {
         return store != null;
+    }
+
+    /** Whether new keys would be evicted at once, so that they may go straight to the store. */
+    public boolean isLoading() {
+        return isLoading;
+    }
+
+    /** Only for an instance that can evict. Between epochs. */
+    public void setLoading(boolean newIsLoading) {
+        isLoading = newIsLoading;
     }
 
     /** Replaces the private store, before that is used. */

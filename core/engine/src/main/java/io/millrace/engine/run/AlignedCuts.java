@@ -311,7 +311,7 @@ final class AlignedCuts {
     void caughtUp() {
         if (!hasCaughtUp) {
             hasCaughtUp = true;
-            feeds.changeInput(input -> input.setFirstLoad(false));
+
             largeSteps.caughtUp();
             member.endCatchUp();
         }

@@ -1,6 +1,5 @@
 package io.millrace.engine.run;
 
-import io.millrace.data.Limits;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.align.SplitState;
@@ -21,29 +20,17 @@ import org.jspecify.annotations.Nullable;
 final class CutInput {
 
     private static final long MIN_SPLIT_BYTES = 4L << 20;
-    private static final long FIRST_PART_BYTES = 16L << 20;
-
-    /** A rank or a share of a total emits its whole table for each part. So parts grow to this fraction of what the step has taken. */
-    private static final int PART_GROWTH_DIVISOR = 3;
 
     private final SortedMap<Integer, SourceFeed> feeds;
     private final long usualWholeBytes = Long.getLong("millrace.max-step-bytes", StepAdmission.MAX_STEP_BYTES);
 
-    /** What a divided step or a first load holds at first. It is more than a small step, so that it needs its turn. */
-    private final long firstPartBytes = Math.min(
-            usualWholeBytes,
-            Math.max(
-                    StepAdmission.SMALL_STEP_BYTES + Limits.BATCH_BYTES,
-                    Math.min(FIRST_PART_BYTES, usualWholeBytes / 4)));
+    private final StepParts parts = new StepParts(usualWholeBytes);
 
     /** A step with more input is divided. */
     private long maxWholeBytes = usualWholeBytes;
 
     /** Less once a step has been divided, since nothing is gained by holding much of it then. */
     private long maxStepBytes = maxWholeBytes;
-
-    /** Of the parts of the current step. */
-    private long takenBytes;
 
     /**
      * What has been read ahead.
@@ -139,7 +126,7 @@ final class CutInput {
 
     /** The readers of a first load are told that it is incomplete, so it need not be one epoch.  */
     void setFirstLoad(boolean isFirstLoad) {
-        maxWholeBytes = isFirstLoad ? firstPartBytes : usualWholeBytes;
+        maxWholeBytes = isFirstLoad ? parts.firstBytes() : usualWholeBytes;
         maxStepBytes = maxWholeBytes;
     }
 
@@ -164,8 +151,13 @@ final class CutInput {
     }
 
     void wantNothing() {
-        takenBytes = 0;
+        parts.endStep();
         maxStepBytes = maxWholeBytes;
+        pause();
+    }
+
+    /** The step waits for its turn. */
+    void pause() {
         feeds.values().forEach(feed -> feed.wanted.clear());
     }
 
@@ -202,15 +194,18 @@ final class CutInput {
                 .asLongStream()
                 .sum();
         long bytes = wantedBytes();
-        int partRows = bytes <= 2 * partBytes() ? maxRows : (int) Math.min(maxRows, rows * partBytes() / bytes);
+        int partRows =
+                bytes <= 2 * parts.nextBytes() ? maxRows : (int) Math.min(maxRows, rows * parts.nextBytes() / bytes);
         List<SourceFeeds.TakenBatch> taken = take(splits, batchesToTake(splits, rowsByBatch, partRows));
-        takenBytes += bytes - wantedBytes();
-        maxStepBytes = partBytes();
+        parts.took(bytes - wantedBytes());
+        maxStepBytes = parts.nextBytes();
         return taken;
     }
 
-    private long partBytes() {
-        return Math.max(firstPartBytes, Math.min(usualWholeBytes / 3, takenBytes / PART_GROWTH_DIVISOR));
+    /** See {@link StepParts#ran}. */
+    void ranPart(long inputRows, long revisedRows, boolean hasSpilled) {
+        parts.ran(inputRows, revisedRows, hasSpilled);
+        maxStepBytes = parts.nextBytes();
     }
 
     private static int[] batchesToTake(List<Split> splits, Function<Split, int[]> rowsByBatch, int maxRows) {

@@ -374,8 +374,8 @@ public final class EpochLoop implements AutoCloseable {
                 feeds.dropEnded();
             }
         }
-        if (step != null && step.cut() != null) {
-            largeSteps.end();
+        if (step != null) {
+            largeSteps.ran(step, dataflow);
         }
         return afterInput(step == null ? SourceFeeds.Taken.NOTHING : step.taken());
     }

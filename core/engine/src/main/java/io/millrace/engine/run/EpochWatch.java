@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
 import io.millrace.base.DiskSpace;
+import io.millrace.data.Batch;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
@@ -9,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -35,6 +37,7 @@ final class EpochWatch {
     private final AtomicLongArray rowsIn;
     private final AtomicLongArray rowsOut;
 
+    private final AtomicLong revisedRows = new AtomicLong();
     private volatile boolean isCanceled;
     private volatile long nextLookNanos;
     private volatile long beganNanos;
@@ -63,6 +66,7 @@ final class EpochWatch {
     }
 
     void beginEpoch() {
+        revisedRows.set(0);
         beganNanos = clockNanos.getAsLong();
         nextLookNanos = beganNanos + LOOK_NANOS;
         baseline = null;
@@ -86,6 +90,20 @@ final class EpochWatch {
     void emitted(int node, int rows) {
         rowsOut.addAndGet(node, rows);
         check(node);
+    }
+
+    /** Counts the updates and deletions that an operator with state has emitted. */
+    void revised(Batch batch) {
+        int rows = 0;
+        for (int row = 0; row < batch.size(); row++) {
+            rows += batch.rowKind(row) == Batch.UPDATE_AFTER || batch.rowKind(row) == Batch.DELETE ? 1 : 0;
+        }
+        revisedRows.addAndGet(rows);
+    }
+
+    /** Of the last epoch. */
+    long revisedRows() {
+        return revisedRows.get();
     }
 
     /** Called by a working node after about a batch of work. */

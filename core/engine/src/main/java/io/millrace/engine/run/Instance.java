@@ -477,6 +477,9 @@ final class Instance implements OperatorContext, Output {
         }
         rowsOut += batch.size();
         watch.emitted(node.index(), batch.size());
+        if (batch.rowKinds() != null && share.isLoadingState()) {
+            watch.revised(batch);
+        }
         for (Outgoing receiver : outgoing) {
             if (receiver instanceof Outgoing.Direct direct) {
                 direct.receiver().process(direct.input(), batch, this);

@@ -41,7 +41,7 @@ final class LargeSteps {
         CutInput.Rest rest = feeds.rest(cut);
         if (!ticket.tryReserve(rest.bytes())) {
             progress = null;
-            feeds.changeInput(CutInput::wantNothing);
+            feeds.changeInput(CutInput::pause);
             return false;
         }
         if (progress != null || rest.bytes() > StepAdmission.SMALL_STEP_BYTES) {
@@ -67,7 +67,21 @@ final class LargeSteps {
         }
     }
 
+    /** Follows each epoch of a step. */
+    void ran(AlignedCuts.Step step, Dataflow dataflow) {
+        if (step.cut() != null) {
+            end();
+        } else if (progress != null) {
+            long rows = step.taken().batches().stream()
+                    .mapToLong(each -> each.batch().rowCount())
+                    .sum();
+            boolean hasSpilled = dataflow.stateMemory().hasSpilled();
+            feeds.changeInput(input -> input.ranPart(rows, dataflow.watch().revisedRows(), hasSpilled));
+        }
+    }
+
     void caughtUp() {
+        feeds.changeInput(input -> input.setFirstLoad(false));
         ticket.caughtUp();
     }
 

@@ -149,7 +149,7 @@ final class RowCaches {
             if (isShared()) {
                 hasWork = true;
                 countUpdates();
-                var unused = evictBeyond(ACTIVE_BYTES);
+                var unused = evictBeyond(isLoading ? IDLE_BYTES : ACTIVE_BYTES);
             }
         }
 
@@ -158,6 +158,7 @@ final class RowCaches {
         }
 
         private void announceLoad(@Nullable SharedStore store) {
+            cold.setLoading(isLoading && isShared());
             if (store != null) {
                 store.setLoading(isLoading);
                 awaitsMerge |= isLoading;

@@ -150,6 +150,13 @@ final class StateMemory implements AutoCloseable {
         }
     }
 
+    /** Whether any state is on disk, apart from the rows of tables. Between epochs. */
+    boolean hasSpilled() {
+        return nodes.values().stream()
+                .flatMap(node -> node.shares.stream())
+                .anyMatch(share -> share.cache == null && share.cold.isUsed());
+    }
+
     /** What cannot move to disk, or has not although it exceeds the whole budget. */
     long unmovableBytes() {
         long pinned = 0;
@@ -257,6 +264,11 @@ final class StateMemory implements AutoCloseable {
 
         BatchStore batches() {
             return batches;
+        }
+
+        /** Whether it has state, and a large step runs. */
+        boolean isLoadingState() {
+            return isLoading && node.hasState;
         }
 
         ColdState cold() {

@@ -49,6 +49,7 @@ public final class RowTable {
     private int openNumber;
     private long nextId;
     private long rows;
+    private long deletions;
     private @Nullable RowSnapshot snapshot;
 
     /** @param pinnedBytes what the segments on disk still take */
@@ -393,6 +394,12 @@ public final class RowTable {
     void markDeleted(SegmentWriter segment, int row, int jsonLength) {
         segment.delete(row, jsonLength);
         rows--;
+        deletions++;
+    }
+
+    /** How many rows were deleted or replaced so far. */
+    long deletions() {
+        return deletions;
     }
 
     void compactIfSparse(SegmentWriter segment) {

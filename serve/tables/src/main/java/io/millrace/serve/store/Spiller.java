@@ -12,10 +12,15 @@ public final class Spiller implements AutoCloseable {
     private static final long MAX_STEP_BYTES = 32 << 20;
 
     private final TableFolder folder;
+    private final MemoryBudget budget;
     private final MemoryBudget.Account account;
+
+    /** Of the rows, when no pipeline was last seen loading. Guarded by the table's lock. */
+    private long deletionsBeforeLoad;
 
     public Spiller(TableFolder folder, MemoryBudget budget, String table) {
         this.folder = folder;
+        this.budget = budget;
         this.account = budget.open(new MemoryBudget.Owner(MemoryBudget.Kind.TABLE, table, "rows"), () -> {});
     }
 
@@ -43,6 +48,11 @@ public final class Spiller implements AutoCloseable {
 
     private RowTable.Memory report(RowTable rows, Object lock) {
         synchronized (lock) {
+            if (!budget.isAnyPipelineLoading()) {
+                deletionsBeforeLoad = rows.deletions();
+            }
+            // A load that replaces rows again and again would read each from disk.
+            account.setLoading(rows.deletions() - deletionsBeforeLoad > RowTable.SEGMENT_ROWS);
             RowTable.Memory memory = rows.memory();
             account.report(memory.bytes(), memory.pinnedBytes(), folder.diskBytes());
             return memory;
