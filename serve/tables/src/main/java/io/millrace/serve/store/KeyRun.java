@@ -19,11 +19,15 @@ final class KeyRun {
     static final int MAX_SEGMENTS = 1 << 16;
 
     private static final long HEADER = 0x4D524B52_00000001L; // MRKR
+    private static final long MAX_FILTER_BYTES = Runtime.getRuntime().maxMemory() / 128;
     private static final int SCAN_BYTES = 64 * TableFile.PAGE_BYTES;
 
     private final TableFile file;
     private final long homeSlots;
     private final long[] segmentIds;
+
+    /** A Bloom filter, which spares most new keys the read. Null if an earlier process wrote the file, or memory is short. */
+    private volatile long @Nullable [] filter;
 
     /** Decides whether a row has the key that is looked for. */
     @FunctionalInterface
@@ -71,7 +75,26 @@ final class KeyRun {
         return parts;
     }
 
+    long filterBytes() {
+        long[] words = filter;
+        return words == null ? 0 : (long) words.length * Long.BYTES;
+    }
+
+    void dropFilter() {
+        filter = null;
+    }
+
+    /** The three bits that a hash sets in its word of the filter. */
+    private static long filterBits(int hash) {
+        long mixed = hash * 0x9E37_79B9_7F4A_7C15L;
+        return 1L << (mixed >>> 58) | 1L << (mixed >>> 52) | 1L << (mixed >>> 46);
+    }
+
     <T> @Nullable T find(int hash, Candidate<T> candidate) {
+        long[] words = filter;
+        if (words != null && (filterBits(hash) & ~words[(int) home(hash, words.length)]) != 0) {
+            return null;
+        }
         long end = file.contentLength();
         for (long at = Long.BYTES * (1 + home(hash, homeSlots)); at < end; ) {
             int count = (int) Math.min(end - at, TableFile.PAGE_BYTES - at % TableFile.PAGE_BYTES);
@@ -106,6 +129,7 @@ final class KeyRun {
             entries = merged(older.get(i).live(parts, ids), entries);
         }
         long homeSlots = parts.stream().mapToLong(Part::rows).sum() * 5 / 4;
+        long[] words = new long[1 + (int) (Math.min(homeSlots, MAX_FILTER_BYTES) / Long.BYTES)];
         out.putLong(HEADER);
         long slot = 0;
         for (long entry = entries.next(); entry != 0; entry = entries.next()) {
@@ -113,9 +137,12 @@ final class KeyRun {
                 out.putLong(0);
             }
             out.putLong(entry);
+            words[(int) home(hash(entry), words.length)] |= filterBits(hash(entry));
             slot++;
         }
-        return new KeyRun(out.finish(), homeSlots, ids);
+        KeyRun run = new KeyRun(out.finish(), homeSlots, ids);
+        run.filter = words;
+        return run;
     }
 
     private static Entries sorted(RowSnapshot rows, List<Part> parts, int firstSegment) {

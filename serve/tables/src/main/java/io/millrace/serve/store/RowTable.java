@@ -313,7 +313,8 @@ public final class RowTable {
     }
 
     Memory memory() {
-        long bytes = keys.heapBytes();
+        long bytes = keys.heapBytes()
+                + coldKeys.runs().stream().mapToLong(KeyRun::filterBytes).sum();
         long pinned = 0;
         for (SegmentWriter segment : segments) {
             long own = segment.heapBytes();

@@ -11,6 +11,9 @@ public final class Spiller implements AutoCloseable {
     /** Bounds the time for which the lock is held, and the memory for sorting keys. */
     private static final long MAX_STEP_BYTES = 32 << 20;
 
+    /** A table counts as loading once a load has replaced this fraction of its rows. */
+    private static final int REWRITTEN_DIVISOR = 16;
+
     private final TableFolder folder;
     private final MemoryBudget budget;
     private final MemoryBudget.Account account;
@@ -44,6 +47,12 @@ public final class Spiller implements AutoCloseable {
                 && spill(folder, rows, lock, Math.min(MAX_STEP_BYTES, memory.bytes() - target))) {
             memory = report(rows, lock);
         }
+        if (memory.bytes() > target) {
+            synchronized (lock) {
+                rows.snapshot().coldKeys().runs().forEach(KeyRun::dropFilter);
+            }
+            report(rows, lock);
+        }
     }
 
     private RowTable.Memory report(RowTable rows, Object lock) {
@@ -52,7 +61,8 @@ public final class Spiller implements AutoCloseable {
                 deletionsBeforeLoad = rows.deletions();
             }
             // A load that replaces rows again and again would read each from disk.
-            account.setLoading(rows.deletions() - deletionsBeforeLoad > RowTable.SEGMENT_ROWS);
+            account.setLoading(
+                    rows.deletions() - deletionsBeforeLoad > RowTable.SEGMENT_ROWS + rows.size() / REWRITTEN_DIVISOR);
             RowTable.Memory memory = rows.memory();
             account.report(memory.bytes(), memory.pinnedBytes(), folder.diskBytes());
             return memory;
