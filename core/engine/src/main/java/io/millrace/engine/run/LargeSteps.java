@@ -18,9 +18,15 @@ final class LargeSteps {
     private final SourceFeeds feeds;
     private final StepAdmission.Ticket ticket;
     private volatile @Nullable Progress progress;
+    private boolean isQueued;
+    private long askedNanos;
 
     /** @param unit the plural of what is counted */
     record Progress(String activity, String unit, long done, long total, long beganNanos) {
+        Progress pausedFor(long nanos) {
+            return new Progress(activity, unit, done, total, beganNanos + nanos);
+        }
+
         String describe(long nowNanos) {
             String count = String.format(Locale.ROOT, "%s: %,d of %,d %s", activity, done, total, unit);
             if (done == 0) {
@@ -39,8 +45,14 @@ final class LargeSteps {
     /** Whether the readers may continue toward a cut. */
     boolean admits(Cut cut) {
         CutInput.Rest rest = feeds.rest(cut);
-        if (!ticket.tryReserve(rest.bytes())) {
-            progress = null;
+        long now = System.nanoTime();
+        Progress before = progress;
+        if (before != null && isQueued) {
+            progress = before.pausedFor(now - askedNanos);
+        }
+        askedNanos = now;
+        isQueued = !ticket.tryReserve(rest.bytes());
+        if (isQueued) {
             feeds.changeInput(CutInput::pause);
             return false;
         }
