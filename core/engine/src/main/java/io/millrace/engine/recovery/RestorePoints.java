@@ -77,10 +77,17 @@ public final class RestorePoints {
         while (points.size() > 1 && points.get(1).millis() <= nowMillis - retention.toMillis()) {
             delete(points.remove(0));
         }
-        long newestBytes = bytes(points.subList(points.size() - 1, points.size()));
-        long budget = shared.allowedBytes(folder, newestBytes, folder.toFile().getUsableSpace());
-        while (points.size() > MAX_POINTS || (points.size() > 1 && bytes(points) > budget)) {
-            delete(points.remove(leastUseful(points, nowMillis)));
+        List<Map<Object, Long>> sizes = new ArrayList<>();
+        for (Point each : points) {
+            sizes.add(fileSizes(each));
+        }
+        long largestBytes =
+                sizes.stream().mapToLong(each -> bytes(List.of(each))).max().orElse(0);
+        long budget = shared.allowedBytes(folder, largestBytes, folder.toFile().getUsableSpace());
+        while (points.size() > MAX_POINTS || (points.size() > 1 && bytes(sizes) > budget)) {
+            int dropped = leastUseful(points, nowMillis);
+            sizes.remove(dropped);
+            delete(points.remove(dropped));
         }
     }
 
@@ -108,15 +115,19 @@ public final class RestorePoints {
     }
 
     /** A file that several points share counts once. */
-    private static long bytes(List<Point> points) throws IOException {
+    private static long bytes(List<Map<Object, Long>> ofPoints) {
         Map<Object, Long> sizes = new HashMap<>();
-        for (Point point : points) {
-            for (String name : StateFiles.of(point.folder()).names()) {
-                Path file = point.folder().resolve(name);
-                BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-                sizes.put(Objects.requireNonNullElse(attributes.fileKey(), file), attributes.size());
-            }
-        }
+        ofPoints.forEach(sizes::putAll);
         return sizes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private static Map<Object, Long> fileSizes(Point point) throws IOException {
+        Map<Object, Long> sizes = new HashMap<>();
+        for (String name : StateFiles.of(point.folder()).names()) {
+            Path file = point.folder().resolve(name);
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            sizes.put(Objects.requireNonNullElse(attributes.fileKey(), file), attributes.size());
+        }
+        return sizes;
     }
 }

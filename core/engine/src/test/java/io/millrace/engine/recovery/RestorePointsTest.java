@@ -55,6 +55,9 @@ class RestorePointsTest {
         Path large = Files.createDirectory(folder.resolve("large"));
         long gigabyte = 1L << 30;
 
+        assertThat(budget.allowedBytes(large, 0, 100 * gigabyte)).isEqualTo(gigabyte / 16);
+        assertThat(budget.allowedBytes(large, gigabyte / 8, 100 * gigabyte)).isEqualTo(5 * gigabyte / 8);
+
         assertThat(budget.allowedBytes(large, 4 * gigabyte, 100 * gigabyte)).isEqualTo(8 * gigabyte);
         assertThat(budget.allowedBytes(small, 0, 100 * gigabyte)).isEqualTo(gigabyte);
         assertThat(budget.allowedBytes(large, 4 * gigabyte, 100 * gigabyte)).isEqualTo(7 * gigabyte);
