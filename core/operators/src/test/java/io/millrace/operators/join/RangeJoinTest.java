@@ -160,7 +160,7 @@ class RangeJoinTest {
         long without = 0;
         for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             Random random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
-            JoinType type = JoinType.values()[random.nextInt(JoinType.values().length)];
+            JoinType type = List.of(JoinType.values()).get(random.nextInt(JoinType.values().length));
             Expression condition = call(
                     "AND",
                     new BooleanType(),
