@@ -117,6 +117,7 @@ final class ValueBags {
         openValues += bag.size() - before;
     }
 
+    @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of the list are nullable
     void addAll(ValueBag bag, List<@Nullable Object> values, List<Long> occurrences) {
         int before = bag.size();
         bag.addAll(values, occurrences);
@@ -156,6 +157,7 @@ final class ValueBags {
     }
 
     /** Bytes: the delimiter, the number of values, these, and the occurrences of each. */
+    @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of the list are nullable
     private void encode(ValueBag bag, RecordWriter out) {
         List<@Nullable Object> values = new ArrayList<>(bag.size());
         List<Long> occurrences = new ArrayList<>(bag.size());
@@ -265,6 +267,7 @@ final class ValueBags {
         }
     }
 
+    @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of the list are nullable
     private void snapshot(ValueBag bag, DataOutput out) throws IOException {
         List<@Nullable Object> values = new ArrayList<>();
         List<Long> occurrences = new ArrayList<>();
