@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The file that says what a checkpoint consists of.
  *
  * <pre>
- * int magic, int version, int CRC32C of the rest, then this record as JSON
+ * int magic, int version, int CRC32C of the rest (from version 3 on, XOR the version), then this record as JSON
  * </pre>
  *
  * @param layout the {@linkplain RowLayout#signature signature} of the table's columns, key and indexes
@@ -57,7 +57,7 @@ record Manifest(
         return ByteBuffer.allocate(HEADER_BYTES + json.length)
                 .putInt(MAGIC)
                 .putInt(VERSION)
-                .putInt(SegmentFile.checksum(json))
+                .putInt(checksum(json, VERSION))
                 .put(json)
                 .array();
     }
@@ -73,9 +73,13 @@ record Manifest(
                     "its manifest has format version " + version + ", and this release reads up to " + VERSION);
         }
         byte[] json = Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length);
-        if (in.getInt() != SegmentFile.checksum(json)) {
+        if (in.getInt() != checksum(json, version)) {
             throw new IOException("its manifest is damaged");
         }
         return Json.mapper().readValue(json, Manifest.class);
+    }
+
+    private static int checksum(byte[] json, int version) {
+        return SegmentFile.checksum(json) ^ (version < 3 ? 0 : version);
     }
 }
