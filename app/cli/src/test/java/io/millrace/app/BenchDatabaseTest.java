@@ -36,7 +36,8 @@ class BenchDatabaseTest {
                         "/firstLoad/cpuSeconds",
                         "/footprint/stateBytes",
                         "/footprint/diskBytes",
-                        "/restart/cpuSeconds"))
+                        "/restart/cpuSeconds",
+                        "/reads/5/cpuMillis"))
                 .allMatch(measure -> result.at(measure).asDouble() > 0);
     }
 }

@@ -31,7 +31,6 @@ import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.SqlEndpoint;
 import io.millrace.sql.duck.DuckDatabase;
-import io.millrace.sql.duck.Pace;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.wire.WireServer;
 import io.millrace.testkit.Await;
@@ -152,7 +151,7 @@ class RightsMatrixTest {
                 ServeOptions.of(broker.bootstrapServers()).withAddress(address),
                 () -> List.of(failed, pipeline("hr", "pay", "wages"), pipeline("totals", "wages", "bonuses"))));
         server.answerSql(keep(SqlEndpoint.open(address, server.tables())).queries());
-        DuckDatabase database = keep(new DuckDatabase(server.tables(), 128 << 20, new Pace(server.tables())));
+        DuckDatabase database = keep(new DuckDatabase(server.tables(), 128 << 20));
         sqlPort =
                 keep(new WireServer(address, server.tables(), database, socket -> false, new NoEdits(), server.acls()));
 

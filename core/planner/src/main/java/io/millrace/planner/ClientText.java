@@ -60,6 +60,15 @@ public final class ClientText {
         }
     }
 
+    /** Whether it is {@code CREATE INDEX} or {@code DROP INDEX}, which are in PostgreSQL's dialect in any project. */
+    public static boolean isAboutIndex(String text) {
+        try {
+            return of(text, SqlDialect.POSTGRES).is(1, "index");
+        } catch (Refusal e) {
+            return false;
+        }
+    }
+
     public Optional<SchemaStatement> schemaStatement() {
         Optional<SchemaStatement> parsed = tokens.isEmpty() ? Optional.empty() : SchemaParser.parse(tokens);
         if (parsed.isPresent() && !(parsed.get() instanceof SchemaStatement.NoEffect)) {

@@ -8,6 +8,7 @@ import io.millrace.serve.http.ApiException;
 import io.millrace.serve.http.SqlQueries;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.duck.DuckDatabase;
+import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.session.Prepared;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
@@ -30,7 +31,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the statement of an HTTP request in a session of its own. */
@@ -40,12 +40,12 @@ final class HttpQueries implements SqlQueries {
 
     private final ServedTables tables;
     private final DuckDatabase database;
-    private final BooleanSupplier isStarting;
+    private final @Nullable ProjectEdits project;
 
-    HttpQueries(ServedTables tables, DuckDatabase database, BooleanSupplier isStarting) {
+    HttpQueries(ServedTables tables, DuckDatabase database, @Nullable ProjectEdits project) {
         this.tables = tables;
         this.database = database;
-        this.isStarting = isStarting;
+        this.project = project;
     }
 
     @Override
@@ -72,7 +72,7 @@ final class HttpQueries implements SqlQueries {
                     .join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof SqlFailure failure) {
-                throw refusal(isStarting.getAsBoolean() ? failure.duringStart() : failure, query.sql());
+                throw refusal(project != null && project.isStarting() ? failure.duringStart() : failure, query.sql());
             }
             throw e.getCause() instanceof ApiException refused ? refused : e;
         }
@@ -85,6 +85,7 @@ final class HttpQueries implements SqlQueries {
             throw new SqlFailure(SqlState.SYNTAX, "a request has one statement, not " + statements.size());
         }
         Settings settings = Settings.of("millrace")
+                .in(project)
                 .with("statement_timeout", TIMEOUT)
                 .with(Settings.READ_YOUR_WRITES, query.includeAcknowledged() ? "on" : "off");
         if (query.searchPath() != null) {
@@ -92,6 +93,11 @@ final class HttpQueries implements SqlQueries {
         }
         try (Session session = new Session(
                 tables, new TableRights(query::rights), database, settings, 0, new Cancellation(() -> {}))) {
+            session.attach(
+                    () -> {
+                        throw new SqlFailure(SqlState.NOT_SUPPORTED, "other sessions are known only on the SQL port");
+                    },
+                    query.rights()::isOperator);
             Prepared statement = session.prepare(statements.get(0), parameters.declaredTypes());
             if (!statement.givesRows() || statements.get(0).get(0).is("subscribe")) {
                 throw new SqlFailure(

@@ -5,9 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
+import io.millrace.sql.exec.ScanSelections;
 import io.millrace.sql.table.Cancellation;
+import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.Rows;
-import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -43,7 +44,7 @@ public final class MomentQueries {
         Cancellation cancellation = new Cancellation(() -> {});
         QueryContext context = new QueryContext(
                 tables,
-                Scannable::of,
+                Overlay.Provider.NONE,
                 TableRights.ALL,
                 table -> false,
                 Map.of(),
@@ -70,7 +71,7 @@ public final class MomentQueries {
     }
 
     private void read(String query, QueryContext context, List<String> names, Consumer<byte[]> rows) {
-        try (Rows result = database.run(Statements.of(query).get(0), context)) {
+        try (Rows result = database.run(Statements.of(query).get(0), ScanSelections.NONE, context)) {
             if (result.columns().size() != names.size()) {
                 throw new SqlFailure(SqlState.NOT_SUPPORTED, "the query does not have the columns " + names);
             }

@@ -6,8 +6,8 @@ import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.spill.ContainerMemory;
 import io.millrace.sql.duck.DuckDatabase;
-import io.millrace.sql.duck.Pace;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.exec.IndexTerms;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.wire.WireServer;
 import java.net.Socket;
@@ -31,10 +31,11 @@ public final class SqlEndpoint implements AutoCloseable {
             Predicate<Socket> isFromHere,
             @Nullable ProjectEdits edits,
             @Nullable BrokerAcls acls) {
-        this.database = new DuckDatabase(
-                tables, memoryBytes, new Pace(tables), edits == null ? ProjectRelations.NONE : edits.relations());
+        this.database =
+                new DuckDatabase(tables, memoryBytes, edits == null ? ProjectRelations.NONE : edits.relations());
+        tables.setIndexCompiler(new IndexTerms(database.relations()::definitions));
         this.server = new WireServer(address, tables, database, isFromHere, edits, acls);
-        this.queries = new HttpQueries(tables, database, () -> edits != null && edits.isStarting());
+        this.queries = new HttpQueries(tables, database, edits);
     }
 
     /** Listens on the port, or on any free one if it is taken. */

@@ -359,10 +359,11 @@ class JdbcTest {
             for (int v = 0; v < 2; v++) {
                 assertThatThrownBy(lookup::executeQuery).hasMessageContaining("there is no served table");
                 ServedTable late = Shop.table(Shop.TABLES, "late", "id INT", "v INT");
+                Shop.put(late, "{\"id\":2}");
                 Shop.put(late, "{\"id\":1,\"v\":" + v + "}");
 
                 assertThat(rows(lookup.executeQuery())).containsExactly(String.valueOf(v));
-                assertThat(late.rowsVisited()).isZero();
+                assertThat(late.rowsVisited()).isOne();
                 Shop.TABLES.remove("late");
             }
         }

@@ -10,6 +10,7 @@ import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.TableRules;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -30,11 +31,25 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
 
     final ServedTables tables = Shop.tables();
     final AtomicInteger commits = new AtomicInteger();
-    private final SqlEndpoint endpoint =
-            new SqlEndpoint(HttpAddress.onThisMachine(0), tables, 128 << 20, socket -> true, this, null);
+    private final ProjectRelations relations;
+    private final SqlEndpoint endpoint;
     private final Map<TableDescriptor, TableRules> rules = new ConcurrentHashMap<>();
     private long offset;
     volatile boolean isStarting;
+
+    MemoryProject() {
+        this(ProjectRelations.NONE);
+    }
+
+    MemoryProject(ProjectRelations relations) {
+        this.relations = relations;
+        this.endpoint = new SqlEndpoint(HttpAddress.onThisMachine(0), tables, 128 << 20, socket -> true, this, null);
+    }
+
+    @Override
+    public ProjectRelations relations() {
+        return relations;
+    }
 
     @Override
     public boolean isStarting() {
@@ -78,7 +93,7 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
     @Override
     public synchronized void commit(List<TableChanges> all, Runnable validate, Runnable checkCanceled) {
         validate.run();
-        tables.all().get(0).atOnce(() -> all.forEach(this::apply));
+        ServedTable.commit(tables.all(), () -> all.forEach(this::apply));
         commits.incrementAndGet();
     }
 

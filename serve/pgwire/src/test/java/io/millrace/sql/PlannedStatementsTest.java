@@ -7,7 +7,6 @@ import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.duck.DuckDatabase;
-import io.millrace.sql.duck.Pace;
 import io.millrace.sql.session.Prepared;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
@@ -73,8 +72,8 @@ class PlannedStatementsTest {
         @Override
         public String apply(String query) {
             ServedTables tables = Shop.tables();
-            try (DuckDatabase database = new DuckDatabase(
-                            tables, 64 << 20, new Pace(tables), new ChangingProject(new AtomicInteger(), 0));
+            try (DuckDatabase database =
+                            new DuckDatabase(tables, 64 << 20, new ChangingProject(new AtomicInteger(), 0));
                     Session session = new Session(
                             tables,
                             TableRights.ALL,

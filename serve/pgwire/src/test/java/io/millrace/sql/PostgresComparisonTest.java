@@ -105,7 +105,7 @@ class PostgresComparisonTest {
         // Later versions have other columns.
         boolean hasAll = postgres.getMetaData().getDatabaseMajorVersion() == 15;
         for (String line : lines("duck/relations.txt")) {
-            if (!line.startsWith(" ")) {
+            if (!line.startsWith(" ") && !line.startsWith("pg_stat_statements")) {
                 String query = "SELECT * FROM " + line.substring(0, line.indexOf(' '));
                 List<String> ours = columns(millrace, query);
                 List<String> theirs = columns(postgres, query + " LIMIT 0");

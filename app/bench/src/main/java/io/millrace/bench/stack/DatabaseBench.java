@@ -134,8 +134,23 @@ public final class DatabaseBench {
                 footprint,
                 steady,
                 restart,
+                reads(postgres),
                 rows,
                 List.copyOf(differences));
+    }
+
+    private List<DatabaseResult.Read> reads(LocalPostgres postgres) throws SQLException {
+        progress.accept("Reads ...");
+        try (Connection ours = server.connect();
+                Connection theirs = postgres.connect()) {
+            return new ShopReads(settings.orders(), settings.seconds())
+                    .measure(
+                            new ShopReads.Server(
+                                    ours, () -> Reading.of(server.process()).cpuMillis()),
+                            new ShopReads.Server(
+                                    theirs, () -> Reading.of(postgres.process()).cpuMillis()),
+                            differences);
+        }
     }
 
     private Reading launch() throws IOException, InterruptedException {

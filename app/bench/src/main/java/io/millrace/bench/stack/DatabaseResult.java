@@ -2,6 +2,7 @@ package io.millrace.bench.stack;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /**
  * What {@link DatabaseBench} has measured.
@@ -22,6 +23,7 @@ public record DatabaseResult(
         Footprint footprint,
         Steady steady,
         Cost restart,
+        List<Read> reads,
         long comparedRows,
         List<String> differences) {
     public record Cost(double seconds, double cpuSeconds) {
@@ -42,6 +44,18 @@ public record DatabaseResult(
     /** @param catchUpSeconds from the last commit until all views have been read with it */
     public record Steady(long transactions, double perSecond, double cpuMillisEach, double catchUpSeconds) {}
 
+    /** The CPU time of one execution. */
+    public record Read(String name, double cpuMillis, double postgresCpuMillis) {
+        private String text() {
+            return String.format(
+                    Locale.ROOT,
+                    "%s: %.3f CPU ms, %.1f times PostgreSQL's",
+                    name,
+                    cpuMillis,
+                    cpuMillis / postgresCpuMillis);
+        }
+    }
+
     public String text() {
         return String.format(
                 Locale.ROOT,
@@ -54,6 +68,7 @@ public record DatabaseResult(
                 disk          %,d MB: %,.1f times the database
                 transactions  %,d at %,.1f a second, %,.1f CPU ms each; current %,.1f s after the last
                 restart       %s
+                reads         %s
                 rows          %,d compared, %s
                 """,
                 orders,
@@ -72,6 +87,7 @@ public record DatabaseResult(
                 steady.cpuMillisEach(),
                 steady.catchUpSeconds(),
                 restart.text(),
+                reads.stream().map(Read::text).collect(Collectors.joining("\n" + " ".repeat(14))),
                 comparedRows,
                 differences.isEmpty() ? "all equal" : "not all equal");
     }

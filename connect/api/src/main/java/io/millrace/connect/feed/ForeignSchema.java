@@ -32,12 +32,19 @@ public record ForeignSchema(List<Type> types, List<Table> tables) {
     /**
      * @param calls the ids of the {@link Routine}s in its query
      * @param reads the relations in it, each as schema, dot and name
+     * @param indexes the statements that create its indexes, without {@code UNIQUE}
      */
     public record View(
-            String schema, String name, String query, List<String> calls, List<String> reads, boolean isMaterialized) {
+            String schema,
+            String name,
+            String query,
+            List<String> calls,
+            List<String> reads,
+            boolean isMaterialized,
+            List<String> indexes) {
         /** A view that is not materialized. */
         public View(String schema, String name, String query, List<String> calls, List<String> reads) {
-            this(schema, name, query, calls, reads, false);
+            this(schema, name, query, calls, reads, false, List.of());
         }
     }
 

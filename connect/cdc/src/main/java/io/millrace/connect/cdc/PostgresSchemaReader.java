@@ -58,6 +58,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
 
     private static final String VIEWS = """
             SELECT n.nspname AS schema, c.relname AS name, pg_get_viewdef(c.oid, true) AS query, c.relkind = 'm' AS is_materialized,
+              (SELECT string_agg(regexp_replace(pg_get_indexdef(i.indexrelid), '^CREATE UNIQUE', 'CREATE'), chr(1) ORDER BY i.indexrelid)
+               FROM pg_index i WHERE i.indrelid = c.oid) AS indexes,
               (SELECT string_agg(DISTINCT d.refobjid::text, chr(1)) FROM pg_rewrite r JOIN pg_depend d ON d.objid = r.oid
                WHERE r.ev_class = c.oid AND r.ev_type = '1' AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_proc'::regclass) AS calls,
               (SELECT string_agg(DISTINCT s.nspname || '.' || u.relname, chr(1))
@@ -168,7 +170,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                                 view.text("query"),
                                 PostgresTables.names(view.text("calls")),
                                 PostgresTables.names(view.text("reads")),
-                                view.is("is_materialized")))
+                                view.is("is_materialized"),
+                                PostgresTables.names(view.text("indexes"))))
                         .toList(),
                 functions.stream().map(function -> routine(function, functions)).toList(),
                 SessionZone.javaName(zone(connection, config)));

@@ -276,6 +276,10 @@ public final class Dataflow implements AutoCloseable {
         return instances;
     }
 
+    long workerCpuNanos() {
+        return workers.cpuNanos();
+    }
+
     EpochWatch watch() {
         return watch;
     }

@@ -188,8 +188,16 @@ public final class EpochLoop implements AutoCloseable {
     /** Takes a step if the committer has room; returns the nanoseconds until the next is due without a wake-up. */
     public long advance() {
         checkFailure();
+        long pauseNanos = pacing.pauseNanos();
+        if (pauseNanos > 0) {
+            return pauseNanos;
+        }
+        long before = epoch;
         if (committer.hasRoom()) {
             step();
+        }
+        if (epoch != before) {
+            pacing.share(catchUp.isInSight(), dataflow.workerCpuNanos());
         }
         boolean needsDelivery = phase.needsDelivery();
         if (phase == Phase.WAITING) {

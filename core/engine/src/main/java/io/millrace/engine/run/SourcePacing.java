@@ -1,11 +1,13 @@
 package io.millrace.engine.run;
 
+import io.millrace.base.CpuShares;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,13 @@ final class SourcePacing {
 
     private volatile boolean isFolding;
     private volatile long foldedTurnNanos = turnNanos;
+
+    private final AtomicLong cpuNanos = new AtomicLong();
+
+    // Of the loop: its last entry in the CPU shares.
+    private long sharedCpuNanos;
+    private long sharedAtNanos = turnNanos;
+    private long resumeNanos = turnNanos;
 
     /** For sources that never wait. */
     SourcePacing(Pacer pacer, int fullEpochRows) {
@@ -63,6 +72,26 @@ final class SourcePacing {
 
     void chargeCpu(long nanos) {
         account.charge(nanos, 0);
+        cpuNanos.addAndGet(nanos);
+    }
+
+    /** Enters an epoch in the {@link CpuShares}. */
+    void share(boolean isCurrent, long workerCpuNanos) {
+        if (isCurrent) {
+            CpuShares.ofProcess().noteUrgent();
+        }
+        long now = System.nanoTime();
+        long total = cpuNanos.get() + workerCpuNanos;
+        resumeNanos = isCurrent
+                ? now
+                : now + CpuShares.ofProcess().chargeCatchingUp(total - sharedCpuNanos, now - sharedAtNanos);
+        sharedCpuNanos = total;
+        sharedAtNanos = now;
+    }
+
+    /** How long a pipeline that has used more than its share still pauses; not positive if it does not. */
+    long pauseNanos() {
+        return resumeNanos - System.nanoTime();
     }
 
     void ran(long rows) {

@@ -71,6 +71,11 @@ final class Workers implements AutoCloseable {
         }
     }
 
+    /** Without that of the caller. */
+    long cpuNanos() {
+        return helpers.stream().mapToLong(Job::cpuNanos).sum();
+    }
+
     boolean isParallel() {
         return !helpers.isEmpty();
     }

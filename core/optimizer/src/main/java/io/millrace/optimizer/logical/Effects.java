@@ -32,13 +32,13 @@ public final class Effects {
     private static final int MAX_COPIED_SIZE = 40;
 
     private static final Set<String> VOLATILE =
-            Set.of("RAND", "RAND_INTEGER", "UUID", "CURRENT_WATERMARK", "SOURCE_WATERMARK");
+            Set.of("RAND", "RAND_INTEGER", "UUID", "CURRENT_WATERMARK", "SOURCE_WATERMARK", "SESSION_CALL");
 
     /** An overflow does not count as a failure here, or hardly any condition could be moved. */
     private static final Set<String> INFALLIBLE =
             Set.of(("AND,OR,NOT,=,<>,<,<=,>,>=,IS NULL,IS NOT NULL,IS TRUE,IS NOT TRUE,IS FALSE,IS NOT FALSE,"
                             + "IS DISTINCT FROM,IS NOT DISTINCT FROM,SEARCH,CASE,IF,IFNULL,COALESCE,GREATEST,LEAST,TRY_CAST,"
-                            + "+,-,*,ABS,SIGN,FLOOR,CEIL,ROUND,EXTRACT,REINTERPRET,PROCTIME,ROW,ARRAY,CARDINALITY,"
+                            + "+,-,*,ABS,SIGN,FLOOR,CEIL,ROUND,EXTRACT,REINTERPRET,PROCTIME,ROW,ARRAY,CARDINALITY,PARAMETER,"
                             + "||,CONCAT,CONCAT_WS,UPPER,LOWER,TRIM,CHAR_LENGTH,CHARACTER_LENGTH,SUBSTRING,SUBSTR,POSITION,REPLACE")
                     .split(","));
 

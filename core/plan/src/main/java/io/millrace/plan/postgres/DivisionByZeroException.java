@@ -4,7 +4,7 @@ package io.millrace.plan.postgres;
 public final class DivisionByZeroException extends ArithmeticException {
     private static final long serialVersionUID = 1;
 
-    DivisionByZeroException() {
+    public DivisionByZeroException() {
         super("division by zero");
     }
 }

@@ -21,22 +21,18 @@ import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
-import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.GenericFunctions;
 import io.millrace.planner.postgres.value.Invalid;
-import io.millrace.planner.postgres.value.Kind;
-import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Overload;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -77,7 +73,7 @@ final class Binding {
     record InlineCall(InlineFunction function, List<Expression> arguments) {}
 
     /** Null unless the statement is a {@link BoundRead}. */
-    private final @Nullable List<BoundRead.Argument> arguments;
+    private final @Nullable ReadInputs inputs;
 
     /** Without places for the errors of the optimizer. */
     Binding(Catalog catalog, ZoneId zone) {
@@ -88,14 +84,13 @@ final class Binding {
         this(catalog, zone, places, null);
     }
 
-    private Binding(
-            Catalog catalog, ZoneId zone, Function<Span, Place> places, @Nullable List<BoundRead.Argument> arguments) {
-        this.arguments = arguments;
+    private Binding(Catalog catalog, ZoneId zone, Function<Span, Place> places, @Nullable ReadInputs inputs) {
+        this.inputs = inputs;
         this.places = places;
         this.catalog = catalog;
         this.context = catalog.context();
         this.casts = new Casts(zone, catalog.types(), catalog::noteCorrection);
-        this.operators = new Operators(casts, arguments != null);
+        this.operators = new Operators(casts, inputs != null);
         this.generic = new GenericFunctions(casts, operators);
     }
 
@@ -181,52 +176,34 @@ final class Binding {
                 : value;
     }
 
-    /** For a {@link BoundRead}, or a view within one. */
-    static Binding forRead(Catalog catalog, ZoneId zone, List<BoundRead.Argument> arguments) {
-        return new Binding(catalog, zone, span -> cause -> cause, arguments);
+    static Binding forRead(Catalog catalog, ReadInputs inputs) {
+        return new Binding(catalog, catalog.zone(), span -> cause -> cause, inputs);
+    }
+
+    /** For a view within a read. */
+    Binding forView(ZoneId zone) {
+        return new Binding(catalog, zone, places, Objects.requireNonNull(inputs).withoutArguments());
     }
 
     boolean isRead() {
-        return arguments != null;
+        return inputs != null;
     }
 
     /** Null unless the name is that of a parameter, such as {@code $1}. */
     @Nullable
     Value parameter(Expr.Name name) {
-        if (arguments == null || name.parts().size() > 1 || !name.parts().get(0).matches("\\$[1-9]\\d{0,4}")) {
-            return null;
-        }
-        int position = Integer.parseInt(name.parts().get(0).substring(1)) - 1;
-        if (position >= arguments.size()) {
-            return null;
-        }
-        BoundRead.Argument argument = arguments.get(position);
-        Value text = Literals.of(new Expr.Literal(
-                name.at(), Objects.requireNonNullElse(argument.text(), "null"), argument.text() != null));
-        Type type = argument.type() != null
-                ? argument.type()
-                : casts.parameterTypes().get(position);
-        return type == null
-                ? text.from(Value.Origin.PARAMETER, List.of(Literals.integer(position)))
-                : casts.to(text, type);
+        return inputs == null ? null : inputs.parameter(name, casts);
     }
 
-    /** A read has one value of the clock, and can call the functions whose results a view could not keep. Null for any other call. */
+    /** See {@link ReadInputs#call}. */
     @Nullable
-    Value ofRead(Expr.Call call) {
-        Instant now = isRead() && call.arguments().isEmpty() ? catalog.now().orElse(null) : null;
-        if (now == null) {
-            return null;
-        }
-        Value instant = Literals.of(ChronoUnit.MICROS.between(Instant.EPOCH, now), Type.of(Kind.TIMESTAMPTZ));
-        return switch (call.name()) {
-            case "now", "current_timestamp", "transaction_timestamp" -> instant;
-            case "localtimestamp" -> casts.to(instant, Kind.TIMESTAMP);
-            case "current_date" -> casts.to(instant, Kind.DATE);
-            case "random" -> BuiltIns.strict("RAND", Type.FLOAT8);
-            case "gen_random_uuid" -> BuiltIns.strict("UUID", Type.of(Kind.UUID));
-            default -> null;
-        };
+    Value ofRead(Expr.Call call, ExpressionBinder operands) {
+        return inputs == null ? null : inputs.call(call, this, operands);
+    }
+
+    /** See {@link ReadInputs#withConstants}. */
+    Value withConstants(Supplier<Value> clause) {
+        return inputs == null ? clause.get() : inputs.withConstants(clause);
     }
 
     /**
@@ -265,8 +242,8 @@ final class Binding {
     Catalog.Table table(List<String> path, Span at) {
         String name = String.join(".", flinkPath(path));
         return catalog.table(flinkPath(path))
-                .orElseThrow(
-                        () -> at.error("Table '" + name + "' does not exist", hintFor(name, catalog.tableNames())));
+                .orElseThrow(() -> at.error("Table '" + name + "' does not exist", hintFor(name, catalog.tableNames()))
+                        .lacking(Refusal.Missing.TABLE));
     }
 
     boolean isUserFunction(String name) {

@@ -354,11 +354,11 @@ final class ExpressionBinder {
                 .map(Catalog.JavaFunction::kind)
                 .orElse(null);
         if (inline == null && kind == null) {
-            Value ofRead = call.modifiers().equals(Expr.Modifiers.NONE) ? binding.ofRead(call) : null;
+            Value ofRead = call.modifiers().equals(Expr.Modifiers.NONE) ? binding.ofRead(call, this) : null;
             if (ofRead != null) {
                 return ofRead;
             }
-            requireKnown(name);
+            requireKnown(call);
         }
         if (!call.modifiers().equals(Expr.Modifiers.NONE)) {
             throw new Invalid(name + " is not an aggregate function", null);
@@ -386,7 +386,8 @@ final class ExpressionBinder {
         return Functions.has(name) ? Functions.call(casts, name, arguments) : binding.generic.call(name, arguments);
     }
 
-    private void requireKnown(String name) {
+    private void requireKnown(Expr.Call call) {
+        String name = call.name();
         if (Windows.FUNCTIONS.contains(name)) {
             throw new Invalid("The window function " + name + " needs an OVER clause", null);
         } else if (name.equals("ml_predict")) {
@@ -398,12 +399,14 @@ final class ExpressionBinder {
         } else if (!Functions.has(name)
                 && !SetFunctions.has(name)
                 && !binding.generic.names().contains(name)) {
-            throw new Invalid(
-                    "Function '" + name + "' does not exist, or is not supported",
-                    NearestName.hint(
-                            name,
-                            Binder.functionNames(),
-                            "The manual lists the functions in docs/reference/postgres.md."));
+            throw call.at()
+                    .error(
+                            "Function '" + name + "' does not exist, or is not supported",
+                            NearestName.hint(
+                                    name,
+                                    Binder.functionNames(),
+                                    "The manual lists the functions in docs/reference/postgres.md."))
+                    .lacking(Refusal.Missing.FUNCTION);
         }
     }
 
@@ -495,7 +498,7 @@ final class ExpressionBinder {
                         .isPresent()) {
             return operands.aggregate(call, windows::over);
         } else if (!Windows.FUNCTIONS.contains(call.name())) {
-            requireKnown(call.name());
+            requireKnown(call);
             throw new Invalid(call.name() + " is not a window function or an aggregate function", null);
         } else if (modifiers.isDistinct()
                 || modifiers.filter() != null

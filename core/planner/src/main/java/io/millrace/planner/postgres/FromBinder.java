@@ -187,9 +187,7 @@ final class FromBinder {
         Statement.CreateAs view =
                 binding.catalog.expandedView(Binding.flinkPath(path)).orElse(null);
         if (view != null) { // It has the time zone that it has in a pipeline.
-            Block query = new QueryBinder(
-                            Binding.forRead(binding.catalog, ZoneId.systemDefault(), List.of()), Scope.EMPTY)
-                    .resolved(view.query());
+            Block query = new QueryBinder(binding.forView(ZoneId.systemDefault()), Scope.EMPTY).resolved(view.query());
             return query.withColumns(Field.renamed(query.columns(), view.columns(), at))
                     .nestedInOrder(context);
         }

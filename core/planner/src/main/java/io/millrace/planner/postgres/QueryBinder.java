@@ -135,7 +135,10 @@ final class QueryBinder {
         }
         Value value = Invalid.at(
                 expr.at(),
-                () -> casts.assigned(new ExpressionBinder(binding, Scope.EMPTY, "LIMIT", null).bind(expr), Type.INT8));
+                () -> casts.assigned(
+                        binding.withConstants(
+                                () -> new ExpressionBinder(binding, Scope.EMPTY, "LIMIT", null).bind(expr)),
+                        Type.INT8));
         Long count = (Long) value.value();
         if (!value.isConstant() || (count != null && (count < 0 || count > Integer.MAX_VALUE))) {
             throw expr.at().error("LIMIT and OFFSET must be constants from 0 to " + Integer.MAX_VALUE, null);

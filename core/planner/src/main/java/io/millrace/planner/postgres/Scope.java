@@ -237,7 +237,9 @@ record Scope(
 
     private static Refusal noColumn(String name, List<Field> known, Span at) {
         return at.error(
-                "Column '" + name + "' does not exist",
-                Binding.hintFor(name, known.stream().map(Field::name).distinct().toList()));
+                        "Column '" + name + "' does not exist",
+                        Binding.hintFor(
+                                name, known.stream().map(Field::name).distinct().toList()))
+                .lacking(Refusal.Missing.COLUMN);
     }
 }

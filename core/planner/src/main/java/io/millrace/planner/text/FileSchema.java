@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.base.SearchPath;
 import io.millrace.planner.postgres.syntax.ColumnDefinition;
+import io.millrace.planner.postgres.syntax.IndexDefinition;
 import io.millrace.planner.postgres.syntax.Notice;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.SchemaParser;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,6 +29,10 @@ import java.util.function.UnaryOperator;
  * final form, and nothing of the rest. Loads no class of Flink.
  */
 public final class FileSchema {
+    private static final Set<String> INDEX_WORDS =
+            Set.of("create", "index", "if", "not", "exists", "on", "asc", "desc", "nulls", "first", "last");
+
+    private final List<Index> indexes = new ArrayList<>();
     private final List<SqlStatement> statements = new ArrayList<>();
     private final Map<String, Table> tables = new LinkedHashMap<>();
     private final Map<String, SequenceOptions> sequences = new LinkedHashMap<>();
@@ -37,6 +43,9 @@ public final class FileSchema {
 
     /** @param index of its statement */
     private record Table(String name, int index, SqlStatement written, TableDefinition definition) {}
+
+    /** @param path for the name of its table, which another file may define */
+    public record Index(IndexDefinition definition, SearchPath path, SqlStatement statement) {}
 
     private FileSchema() {}
 
@@ -66,6 +75,11 @@ public final class FileSchema {
     /** By name, including those of identity and serial columns. */
     public Map<String, SequenceOptions> sequences() {
         return Collections.unmodifiableMap(sequences);
+    }
+
+    /** Without the unique ones of editable tables, which are constraints. */
+    public List<Index> indexes() {
+        return List.copyOf(indexes);
     }
 
     public List<SqlWarning> warnings() {
@@ -109,6 +123,10 @@ public final class FileSchema {
         SchemaStatement parsed = null;
         if (statement.dialect() == SqlDialect.POSTGRES && statement.kind() != StatementKind.CREATE_FUNCTION) {
             parsed = SchemaParser.parse(tokensOf(statement)).orElse(null);
+        } else if (statement.tokens().size() > 1
+                && statement.tokens().get(0).isWord("CREATE")
+                && statement.tokens().get(1).isWord("INDEX")) {
+            parsed = SchemaParser.parse(ofFlinkIndex(statement.tokens())).orElse(null);
         }
         if (parsed == null) {
             statements.add(statement);
@@ -117,7 +135,11 @@ public final class FileSchema {
             }
         } else if (parsed instanceof SchemaStatement.AlterTable alter) {
             alter(statement, alter);
+        } else if (parsed instanceof SchemaStatement.CreateIndex create) {
+            addIndex(statement, create.index());
+            warn(statement, create.notices());
         } else if (parsed instanceof SchemaStatement.DropIndexes drop) {
+            indexes.removeIf(index -> drop.names().contains(index.definition.qualifiedName()));
             tables.values().forEach(table -> drop.of(table.definition)
                     .forEach(index -> change(table, each -> each.drop(index))));
         } else if (parsed instanceof SchemaStatement.CreateSequence create) {
@@ -135,6 +157,41 @@ public final class FileSchema {
         } else {
             warn(statement, parsed.notices());
         }
+    }
+
+    /** Flink has no {@code CREATE INDEX}, so it is PostgreSQL's with Flink's names, which keep their case. */
+    private static List<Token> ofFlinkIndex(List<SqlToken> tokens) {
+        List<Token> all = new ArrayList<>();
+        boolean isInKeys = false;
+        for (int i = 0; i < tokens.size(); i++) {
+            SqlToken token = tokens.get(i);
+            String word = token.text().toLowerCase(Locale.ROOT);
+            boolean isKeyword = token.kind() == SqlToken.Kind.WORD
+                    && (INDEX_WORDS.contains(word)
+                            || (isInKeys
+                                    && i + 1 < tokens.size()
+                                    && tokens.get(i + 1).isSymbol("(")));
+            all.add(
+                    token.isIdentifier() && !isKeyword
+                            ? new Token(
+                                    Token.Kind.QUOTED_IDENTIFIER,
+                                    SqlDialect.POSTGRES.quoted(token.value()),
+                                    token.start())
+                            : new Token(
+                                    Token.Kind.valueOf(token.kind().name()),
+                                    isKeyword ? word : token.text(),
+                                    token.start()));
+            isInKeys |= token.isSymbol("(");
+        }
+        return all;
+    }
+
+    private void addIndex(SqlStatement statement, IndexDefinition index) {
+        indexes.add(new Index(
+                index.named(name -> indexes.stream()
+                        .anyMatch(other -> other.definition.name().equals(name))),
+                path,
+                statement));
     }
 
     private void create(SqlStatement statement) {
@@ -160,11 +217,12 @@ public final class FileSchema {
     private void alter(SqlStatement statement, SchemaStatement.AlterTable alter) {
         Table table = tables.get(found(alter.table(), tables));
         if (table == null
-                && alter.isIndex()
+                && alter.index() != null
                 && statements.stream()
                         .filter(SqlStatement::isMaterialized)
                         .flatMap(view -> view.definedPath().stream())
                         .anyMatch(name -> TableDefinition.nameOf(name.names()).equals(alter.table()))) {
+            addIndex(statement, alter.index());
             warn(statement, List.of(alter.asIndexOfView()));
         } else if (table == null) {
             altersOthers = true;
@@ -178,7 +236,15 @@ public final class FileSchema {
     private void change(Table table, Consumer<TableDefinition> change) {
         Map<String, SequenceOptions> before = sequencesOf(table);
         boolean hadKey = table.definition.primaryKey().isPresent();
-        change.accept(table.definition);
+        Map<String, String> columns = table.definition.alter(change);
+        for (Index index : indexes()) {
+            if (found(index.definition.table(), tables).equals(table.name)) {
+                indexes.remove(index);
+                index.definition
+                        .following(columns)
+                        .ifPresent(kept -> indexes.add(new Index(kept, index.path, index.statement)));
+            }
+        }
         if (hadKey) {
             table.definition.ensureKey();
         }

@@ -4,6 +4,7 @@ import io.millrace.app.flink.FlinkPlan;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Serving;
+import io.millrace.app.rules.ProjectIndexes;
 import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.app.rules.TableCompiler;
@@ -73,6 +74,7 @@ public final class OfflineProject {
     private final List<ProjectFile> files = new ArrayList<>();
 
     private final Map<String, PlannedScript> plans = new LinkedHashMap<>();
+    private final Map<String, TableDescriptor> served = new HashMap<>();
     private final Set<Diagnostic> diagnostics = new LinkedHashSet<>();
     private @Nullable ProjectPolicies policies;
 
@@ -315,6 +317,7 @@ public final class OfflineProject {
             checkEditableTables(planner, planned);
             checkUnusedViews(catalog, planned);
             checkFunctions(catalog, planned);
+            new ProjectIndexes(catalog).warnings(served).forEach(this::addWarning);
             catalog.files().stream()
                     .flatMap(file -> file.schema().stream())
                     .flatMap(schema -> schema.warnings().stream())
@@ -433,6 +436,7 @@ public final class OfflineProject {
     /** Checks its indexes and policies. */
     private TableDescriptor checkServed(PlannedTable table) {
         TableDescriptor descriptor = Serving.descriptor(table);
+        served.put(descriptor.name(), descriptor);
         Objects.requireNonNull(policies).check(descriptor).forEach(error -> diagnostics.add(Diagnostic.error(error)));
         return descriptor;
     }

@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns the views of a database into materialized views, each in a file of its own, with the SQL functions that they call. */
@@ -106,7 +107,10 @@ public final class ViewImport {
                         "views",
                         nameOf(view),
                         "SET 'table.local-time-zone' = " + SqlToken.literal(zone) + ";\n\nCREATE MATERIALIZED VIEW "
-                                + SchemaFile.name(view.schema(), view.name()) + " AS\n" + view.query() + "\n"),
+                                + SchemaFile.name(view.schema(), view.name()) + " AS\n" + view.query() + "\n"
+                                + view.indexes().stream()
+                                        .map(index -> index + ";\n")
+                                        .collect(Collectors.joining())),
                 view);
     }
 

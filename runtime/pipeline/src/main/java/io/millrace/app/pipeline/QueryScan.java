@@ -16,7 +16,9 @@ import io.millrace.engine.run.ShadowMemory;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.serve.store.RowSnapshot;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.text.SqlFailure;
@@ -204,7 +206,7 @@ public final class QueryScan implements Scannable.Scan {
     }
 
     @Override
-    public Scannable.@Nullable Part next() {
+    public @Nullable RowSnapshot next() {
         try {
             if (rows == null && !sinkRows.isInsertOnly()) {
                 rows = finalRows();
@@ -225,7 +227,7 @@ public final class QueryScan implements Scannable.Scan {
         while (part.size() < PART_ROWS && rows.hasNext()) {
             part.add(rows.next());
         }
-        return Scannable.Part.of(table, part);
+        return Overlay.snapshot(table, part);
     }
 
     /** Null at the end. */

@@ -337,7 +337,7 @@ class ServedColumnsTest implements TableTopics {
             int before = recordsAskedFor;
             applyRecords(expected, changes);
             recordsAskedFor = before;
-            actual.atOnce(() -> actual.apply(changes));
+            ServedTable.commit(List.of(actual), () -> actual.apply(changes));
         }
 
         void compare() {

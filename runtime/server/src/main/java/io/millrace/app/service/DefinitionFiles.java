@@ -67,7 +67,9 @@ final class DefinitionFiles {
     ProjectEdits.Defined run(String written, ProjectEdits.DdlClient client) {
         FileChanges.await(files.lock::tryLock, client::checkCanceled);
         try {
-            SqlDialect dialect = SqlDialect.of(factory.project().variables());
+            SqlDialect dialect = ClientText.isAboutIndex(written)
+                    ? SqlDialect.POSTGRES
+                    : SqlDialect.of(factory.project().variables());
             ClientText given = ClientText.of(written, dialect);
             if (given.isAboutPolicy()) {
                 return new PolicyDdl(factory, files, client).run(written);
@@ -422,6 +424,7 @@ final class DefinitionFiles {
         Set<String> paths = new HashSet<>(
                 dropped.isEditable() ? new TableDdl(factory, this, files, client).filesOwnedBy(name) : Set.of());
         paths.add(path);
+        new IndexDdl(factory, files, client).followTable(name, null);
         files.delete(paths);
         if (dropped.isMaintained()) {
             factory.deleteTable(
@@ -540,6 +543,7 @@ final class DefinitionFiles {
         } else {
             files.apply(catalog, written, deleted);
         }
+        new IndexDdl(factory, files, client).followTable(nameOf(old), nameOf(renamed));
         return awaitReadable(next, renamed, List.of(), client);
     }
 

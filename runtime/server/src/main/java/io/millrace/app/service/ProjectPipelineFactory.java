@@ -81,6 +81,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.plans = new ProjectPlans(runtime, project, this::runningFor);
         this.policies = new PolicyEnforcer(project, served, notices);
         plans.enforcePoliciesWith(policies::declare);
+        plans.declareIndexesWith(served::setCreatedIndexes);
         this.outdated = new OutdatedPlans(plans, notices);
         StoredVersions stored = new StoredVersions(project.states());
         this.graph = new ProjectGraph(runtime.traits(), () -> Predecessors.currentVersions(stored, plans));

@@ -4,10 +4,12 @@ import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PlanFaults;
 import io.millrace.app.pipeline.StoredVersions;
+import io.millrace.app.rules.ProjectIndexes;
 import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.kafka.ServedIndex;
 import io.millrace.planner.Planner;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
@@ -44,6 +46,8 @@ final class ProjectPlans implements ProjectPlanner.Placement {
     /** By {@link PlannedScript#sql}: why a stored plan stands in for a fresh one. */
     private final Map<String, SqlError> refusals = new ConcurrentHashMap<>();
 
+    private volatile Consumer<Map<String, List<ServedIndex>>> declareIndexes = byTable -> {};
+
     /** @param runningFor by pipeline and newest plan, the version whose tables its readers get */
     ProjectPlans(
             PipelineRuntime runtime, Project project, BiFunction<String, PlannedScript, PlannedScript> runningFor) {
@@ -61,6 +65,11 @@ final class ProjectPlans implements ProjectPlanner.Placement {
         enforce = enforcer;
     }
 
+    /** Has the indexes of each catalog handed over, by table. */
+    void declareIndexesWith(Consumer<Map<String, List<ServedIndex>>> declare) {
+        declareIndexes = declare;
+    }
+
     /** @param remote the paths of the files that are deployed to clusters */
     void use(ProjectCatalog catalog, Set<String> remote, Map<String, RemotePipelines.Hosted> newHosted) {
         ProjectPolicies declared = new ProjectPolicies(project.folder(), catalog, policies);
@@ -69,6 +78,7 @@ final class ProjectPlans implements ProjectPlanner.Placement {
         remoteFiles = remote;
         hosted = newHosted;
         planner = plannerOf(catalog);
+        declareIndexes.accept(new ProjectIndexes(catalog).byTable());
     }
 
     /** Forgets the plans, since a pipeline's tables have changed although its file has not. */

@@ -8,6 +8,7 @@ import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.ServedIndex;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTable;
@@ -16,7 +17,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -63,6 +66,7 @@ public final class Publisher implements AutoCloseable {
     // The thread's own.
     private List<ServedTable> published = List.of();
     private RowPolicies publishedPolicies = RowPolicies.NONE;
+    private Map<String, List<ServedIndex>> publishedIndexes = Map.of();
     private boolean isFailureTold;
 
     /**
@@ -121,14 +125,18 @@ public final class Publisher implements AutoCloseable {
         published.stream()
                 .filter(table -> !now.contains(table))
                 .forEach(table -> changes.add(TableCatalog.removal(table.descriptor())));
+        Map<String, List<ServedIndex>> indexes = new HashMap<>();
         for (ServedTable table : now) {
             String name = table.descriptor().name();
+            List<ServedIndex> created = table.indexes().created();
+            indexes.put(name, created);
             if (!published.contains(table)
+                    || !created.equals(publishedIndexes.get(name))
                     || !Objects.equals(
                             current.byTable().get(name),
                             publishedPolicies.byTable().get(name))) {
                 changes.add(
-                        TableCatalog.entry(table.descriptor(), current.byTable().get(name)));
+                        TableCatalog.entry(table.descriptor(), current.byTable().get(name), created));
             }
         }
         if (!current.byTable().equals(publishedPolicies.byTable())) {
@@ -142,6 +150,7 @@ public final class Publisher implements AutoCloseable {
             write(CATALOG, changes);
         }
         published = now;
+        publishedIndexes = indexes;
         publishedPolicies = current;
     }
 

@@ -177,7 +177,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     }
 
     /** What SQL clients can change, once it has started. */
-    public ProjectEdits edits(boolean allowsAnonymousDdl, boolean allowsPython) {
+    public ProjectEdits edits(boolean allowsAnonymousDdl, boolean allowsPython, boolean hasStrictDialect) {
         return new ProjectEdits() {
             @Override
             public EditableTable table(String name) {
@@ -218,6 +218,11 @@ public final class Service implements PipelineControl, AutoCloseable {
             @Override
             public boolean allowsAnonymousDdl() {
                 return allowsAnonymousDdl;
+            }
+
+            @Override
+            public boolean hasStrictDialect() {
+                return hasStrictDialect;
             }
 
             @Override

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -42,6 +43,7 @@ final class TableDdl {
     private final FileChanges files;
     private final ProjectEdits.DdlClient client;
     private final ProjectSchema project;
+    private final IndexDdl indexes;
     private final StoredSequences sequences;
     private final List<String> warnings = new ArrayList<>();
 
@@ -54,6 +56,7 @@ final class TableDdl {
         this.definitions = definitions;
         this.files = files;
         this.client = client;
+        this.indexes = new IndexDdl(factory, files, client);
         this.project = ProjectSchema.of(factory.plans().catalog());
         this.sequences = factory.editable().sequences();
     }
@@ -67,11 +70,19 @@ final class TableDdl {
             Definition table = find(project.catalog(), name);
             if (table == null) {
                 skip(alter.isConditional(), SqlState.UNKNOWN_TABLE, "table \"" + name + "\" does not exist");
-            } else if (alter.isIndex() && table.isMaintained()) {
+            } else if (alter.index() != null && table.isMaintained()) {
+                warnings.addAll(indexes.create(alter.index(), table));
                 warn(alter.asIndexOfView());
             } else {
                 alter(table, alter.change(), text);
             }
+        } else if (statement instanceof SchemaStatement.CreateIndex create) {
+            name = resolve(create.index().table(), each -> find(project.catalog(), each) != null);
+            Definition table = find(project.catalog(), name);
+            if (table == null) {
+                throw new SqlFailure(SqlState.UNKNOWN_TABLE, "table \"" + name + "\" does not exist");
+            }
+            warnings.addAll(indexes.create(create.index(), table));
         } else if (statement instanceof SchemaStatement.DropIndexes drop) {
             name = String.join(", ", drop.names());
             for (String index : drop.names()) {
@@ -140,7 +151,7 @@ final class TableDdl {
         files.requireUnchanged(own);
         client.requireExclusive(name);
         TableDefinition altered = parse(table);
-        change.accept(altered);
+        Map<String, String> columns = altered.alter(change);
         altered.ensureKey();
         // A file with anything that the definition alone would lose gets the statement appended, as a migration.
         boolean isRewritten = ClientDdl.isAlone(table.create())
@@ -157,6 +168,7 @@ final class TableDdl {
         definitions.requireReadersFit(next, now, client);
         ProjectSchema schema = ProjectSchema.of(next);
         files.onRollback(client, new TableAlteration(factory, files).apply(altered, schema, now, client));
+        indexes.followColumns(name, columns);
         for (ColumnDefinition column : altered.columns()) {
             column.sequence()
                     .filter(SequenceOptions::restarts)
@@ -172,10 +184,13 @@ final class TableDdl {
                                 .of(parse(table))
                                 .isEmpty())
                 .findFirst();
-        String name = resolve(written, index -> owner.apply(index).isPresent());
+        String name = resolve(
+                written, index -> indexes.exists(index) || owner.apply(index).isPresent());
         Optional<Definition> table = owner.apply(name);
-        if (table.isEmpty()) {
-            warnings.add("There is no unique index \"" + name + "\", and other indexes are not built.");
+        if (indexes.exists(name)) {
+            indexes.drop(name);
+        } else if (table.isEmpty()) { // it may be one that was not built
+            warnings.add("index \"" + name + "\" does not exist, skipping");
         } else {
             alter(
                     table.get(),

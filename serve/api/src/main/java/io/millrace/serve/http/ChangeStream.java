@@ -220,13 +220,25 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
             reported = warnings;
             events().event("warnings", JsonResponses.bytes(Map.of("warnings", reported)));
         }
-        for (int i = 0; i < count && buffer.size() < CHUNK_BYTES; i++) {
+        for (int i = 0; i < count && buffer.size() < CHUNK_BYTES && isNextDue(); i++) {
             TableChange change = queue.poll();
             send(change == null ? null : filter.apply(change));
         }
         if (buffer.size() == 0 && needsHeartbeat()) {
             events().heartbeat();
         }
+    }
+
+    /** A change waits for its commit to end, unless the queue could overflow meanwhile. */
+    private boolean isNextDue() {
+        TableChange next = queue.peek();
+        if (next == null || table.isCommitted(next, wake)) {
+            return true;
+        } else if (queue.size() < limits.queuedChanges() / 4) {
+            return false;
+        }
+        table.reveal(next);
+        return true;
     }
 
     private void send(@Nullable TableChange change) throws IOException {

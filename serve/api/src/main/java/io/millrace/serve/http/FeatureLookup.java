@@ -8,11 +8,13 @@ import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.serve.table.TableMoment;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -88,11 +90,14 @@ final class FeatureLookup {
     /** For each table the row of each key, or null; no epoch arrives in between. */
     static List<List<@Nullable StoredRow>> findAtOnce(List<FeatureLookup> lookups, JsonNode keys) {
         List<List<@Nullable StoredRow>> rows = new ArrayList<>();
-        lookups.get(0).table.atOnce(() -> lookups.forEach(lookup -> rows.add(lookup.find(keys))));
+        Map<String, TableMoment> moments =
+                ServedTable.moments(lookups.stream().map(FeatureLookup::table).toList());
+        lookups.forEach(lookup -> rows.add(lookup.find(
+                Objects.requireNonNull(moments.get(lookup.table.descriptor().name())), keys)));
         return rows;
     }
 
-    private List<@Nullable StoredRow> find(JsonNode keys) {
+    private List<@Nullable StoredRow> find(TableMoment moment, JsonNode keys) {
         List<@Nullable StoredRow> rows = new ArrayList<>();
         for (JsonNode key : keys) {
             List<String> parts = new ArrayList<>();
@@ -111,7 +116,7 @@ final class FeatureLookup {
             }
             rows.add(
                     parts.size() == keyFields.size()
-                            ? KeySpelling.find(table.descriptor(), parts, table::get, table::query)
+                            ? KeySpelling.find(table.descriptor(), parts, moment::get, moment::query)
                             : null);
         }
         return rows;

@@ -2,6 +2,7 @@ package io.millrace.serve.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.javalin.http.Context;
+import io.millrace.base.CpuShares;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.serve.log.ExactJson;
@@ -320,6 +321,7 @@ final class TableRoutes {
 
     /** Null if the table was replaced while the read waited; the request then starts over with the new one. */
     private @Nullable ReadPoint read(Context context, ServedTable table, boolean waits) {
+        CpuShares.ofProcess().noteUrgent();
         try {
             return tables.read(List.of(table), waits);
         } catch (MillraceException e) {

@@ -1,8 +1,11 @@
 package io.millrace.sql.duck;
 
+import static io.millrace.optimizer.logical.Lists.map;
+
 import io.millrace.base.SearchPath;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.postgres.FormatTemplate;
+import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
@@ -48,6 +51,7 @@ final class Catalog {
     private List<TableDescriptor> shown = List.of();
     private List<TableDescriptor> shownTables = List.of();
     private List<Relation> shownOfProject = List.of();
+    private long shownRevision;
     private Set<String> shownSchemas = Set.of();
 
     Catalog(Connection connection) throws SQLException {
@@ -84,11 +88,15 @@ final class Catalog {
     /** Takes up tables, views and sources that have come, gone or changed. */
     @SuppressWarnings("try") // making a view binds its scan
     synchronized void update(ServedTables tables, ProjectRelations project) throws SQLException {
+        long revision = tables.revision();
         List<Relation> ofProject = project.list();
         Set<String> schemas = project.schemas();
         List<TableDescriptor> served =
                 tables.all().stream().map(ServedTable::descriptor).toList();
-        if (served.equals(shownTables) && ofProject.equals(shownOfProject) && schemas.equals(shownSchemas)) {
+        if (revision == shownRevision
+                && served.equals(shownTables)
+                && ofProject.equals(shownOfProject)
+                && schemas.equals(shownSchemas)) {
             return;
         }
         List<Relation> all = merged(served, ofProject);
@@ -102,6 +110,10 @@ final class Catalog {
                 "served_schemas",
                 schemas.stream().map(schema -> row(schemaId(schema), schema)).toList());
         replaceViews(now, sql);
+        insert(
+                sql.append("DELETE FROM served_indexes;"),
+                "served_indexes",
+                tables.all().stream().flatMap(this::indexRows).toList());
         insert(
                 sql,
                 "served_tables",
@@ -118,7 +130,8 @@ final class Catalog {
         Map<String, Scannable> bySignature = new HashMap<>();
         now.forEach(table -> bySignature.put(ScanSql.signature(table), Scannable.of(table, List.of())));
         execute("BEGIN");
-        try (TableScan.Reading unused = new TableScan.Reading(bySignature::get, () -> {})) {
+        try (TableScan.Reading unused =
+                new TableScan.Reading((signature, number) -> bySignature.get(signature), () -> {})) {
             execute(sql.toString());
         } catch (SQLException e) {
             execute("ROLLBACK");
@@ -126,6 +139,7 @@ final class Catalog {
         }
         execute("COMMIT");
         shown = now;
+        shownRevision = revision;
         shownTables = served;
         shownSchemas = schemas;
         shownOfProject = ofProject;
@@ -206,6 +220,23 @@ final class Catalog {
                 relation.kind().letter(),
                 names.size(),
                 key.stream().map(column -> names.indexOf(column) + 1).toList());
+    }
+
+    private Stream<String> indexRows(ServedTable table) {
+        String name = table.descriptor().name();
+        List<String> columns = map(table.descriptor().columns(), TableColumn::name);
+        return table.indexes().definitions().stream()
+                .filter(index -> !index.isOfConstraint())
+                .distinct()
+                .map(index -> row(
+                        id(name + " " + index),
+                        id(name),
+                        index.name(),
+                        map(index.terms(), term -> term.isExpression() ? 0 : columns.indexOf(term.text()) + 1),
+                        map(index.terms(), term -> term.descending() ? 3 : 0),
+                        map(
+                                index.terms(),
+                                term -> Token.string(term.isExpression() ? term.text() : Clause.quoted(term.text())))));
     }
 
     private List<String> columnRows(TableDescriptor table, ClientTypes clients) {

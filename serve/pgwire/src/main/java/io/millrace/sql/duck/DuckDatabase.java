@@ -3,15 +3,19 @@ package io.millrace.sql.duck;
 import io.millrace.base.Threads;
 import io.millrace.base.WorkFolder;
 import io.millrace.optimizer.logical.Lists;
-import io.millrace.planner.postgres.BoundRead;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.sql.exec.PlanCache;
+import io.millrace.sql.exec.ReadEnvironment;
+import io.millrace.sql.exec.ReadPlan;
+import io.millrace.sql.exec.ScanSelections;
+import io.millrace.sql.exec.StatementStatistics;
 import io.millrace.sql.plan.PrintedQuery;
-import io.millrace.sql.plan.ReadCatalog;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.sql.Connection;
@@ -19,6 +23,7 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
@@ -45,7 +50,8 @@ public final class DuckDatabase implements AutoCloseable {
 
     private final ServedTables tables;
     private final long memoryBytes;
-    private final Pace pace;
+    private final PlanCache plans = new PlanCache();
+    private final StatementStatistics statistics = new StatementStatistics();
     private final ProjectRelations relations;
     private final Deque<DuckConnection> idle = new ArrayDeque<>();
     private final ScheduledThreadPoolExecutor watcher =
@@ -55,38 +61,67 @@ public final class DuckDatabase implements AutoCloseable {
     private record Opened(Connection database, Catalog catalog) {}
 
     /** @param memoryBytes what all queries together may take, outside of Java's heap */
-    public DuckDatabase(ServedTables tables, long memoryBytes, Pace pace) {
-        this(tables, memoryBytes, pace, ProjectRelations.NONE);
+    public DuckDatabase(ServedTables tables, long memoryBytes) {
+        this(tables, memoryBytes, ProjectRelations.NONE);
     }
 
     /** The same with the views and sources of a project. */
-    public DuckDatabase(ServedTables tables, long memoryBytes, Pace pace, ProjectRelations relations) {
+    public DuckDatabase(ServedTables tables, long memoryBytes, ProjectRelations relations) {
         this.relations = relations;
         this.tables = tables;
         this.memoryBytes = memoryBytes;
-        this.pace = pace;
+
         watcher.setRemoveOnCancelPolicy(true);
     }
 
+    public PlanCache plans() {
+        return plans;
+    }
+
+    public StatementStatistics statistics() {
+        return statistics;
+    }
+
+    /** Whether a query names a relation, function or type of PostgreSQL's catalog, which only DuckDB has. */
+    public static boolean readsCatalog(List<Token> query) {
+        for (Tokens in = new Tokens(query); !in.isAtEnd(); ) {
+            Token token = in.next();
+            String name = token.isName() ? token.text().toLowerCase(Locale.ROOT) : "";
+            if (name.startsWith("pg_")
+                    || name.equals("information_schema")
+                    || (in.peek().is("(") && Scripts.isCatalogFunction(name))
+                    || (in.peek(-2).isOneOf(Set.of("::", "as"))
+                            && name.matches("oid|reg(class|type|proc|namespace)"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Runs a query without parameters, or its {@code EXPLAIN}. */
-    public Rows run(List<Token> query, QueryContext context) {
-        DuckQuery running = query(query, context);
+    public Rows run(List<Token> query, ScanSelections selections, QueryContext context) {
+        DuckQuery running = query(query, PlannedRun.ofText(selections), context);
         running.start(false);
         return running;
     }
 
     /** It does not load DuckDB. */
-    public PrintedQuery print(BoundRead query, ReadCatalog catalog) {
-        return new PrintedQuery(
-                query,
-                catalog,
-                name -> ScanSql.call(Objects.requireNonNull(catalog.read().get(name))),
-                ValueSizes.maxValueBytes(memoryBytes));
+    public PrintedQuery print(ReadPlan plan) {
+        return plan.print(ScanSql::call, ValueSizes.maxValueBytes(memoryBytes));
     }
 
     /** @param explain the words before the query, if it is explained */
-    public Rows run(List<Token> explain, PrintedQuery query, List<ResultColumn> columns, QueryContext context) {
-        DuckQuery running = query(Lists.append(explain, new Token(Token.Kind.SQL, query.sql(), -1)), query, context);
+    public Rows run(
+            List<Token> explain,
+            ReadPlan plan,
+            ReadEnvironment environment,
+            List<ResultColumn> columns,
+            QueryContext context) {
+        PrintedQuery printed = print(plan);
+        DuckQuery running = query(
+                Lists.append(explain, new Token(Token.Kind.SQL, printed.sql(), -1)),
+                new PlannedRun(printed, plan.computed(), plan.selections(environment), environment.session()),
+                context);
         running.start(columns);
         return running;
     }
@@ -101,8 +136,8 @@ public final class DuckDatabase implements AutoCloseable {
     }
 
     /** Runs the query of a write, which may convert only what PostgreSQL converts. */
-    public Rows runStrictly(List<Token> query, QueryContext context) {
-        DuckQuery running = query(query, context);
+    public Rows runStrictly(List<Token> query, ScanSelections selections, QueryContext context) {
+        DuckQuery running = query(query, PlannedRun.ofText(selections), context);
         running.start(true);
         return running;
     }
@@ -132,17 +167,17 @@ public final class DuckDatabase implements AutoCloseable {
     }
 
     private DuckQuery query(List<Token> query, QueryContext context) {
-        return query(query, null, context);
+        return query(query, PlannedRun.ofText(ScanSelections.NONE), context);
     }
 
-    private DuckQuery query(List<Token> query, @Nullable PrintedQuery printed, QueryContext context) {
+    private DuckQuery query(List<Token> query, PlannedRun planned, QueryContext context) {
         if (DuckDatabase.class.getResource("/org/duckdb/DuckDBDriver.class") == null) {
             throw new SqlFailure(
                     SqlState.SQL_UNAVAILABLE,
                     "this query needs DuckDB, which is not installed",
                     "Run 'millrace install sql' on the server, then start Millrace again.");
         }
-        return new DuckQuery(this, query, printed, context, pace.ofQuery(context.cancellation()));
+        return new DuckQuery(this, query, planned, context);
     }
 
     synchronized DuckConnection borrow(List<Token> query) {

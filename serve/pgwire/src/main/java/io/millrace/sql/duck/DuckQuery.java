@@ -1,8 +1,8 @@
 package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.base.CpuShares;
 import io.millrace.serve.store.UnreadableRowsException;
-import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
@@ -10,6 +10,7 @@ import io.millrace.sql.plan.PrintedQuery;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTable;
+import io.millrace.sql.table.TableAccess;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
@@ -19,6 +20,7 @@ import io.millrace.sql.type.ResultColumn;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import org.duckdb.DuckDBPreparedStatement;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +39,10 @@ final class DuckQuery implements Rows {
 
     private final DuckDatabase database;
     private final QueryContext context;
-    private final Runnable betweenChunks;
+    private final PlannedRun planned;
+    private final CpuShares.Turn turn = CpuShares.ofProcess().scan();
+    private final List<TableAccess> accesses = new ArrayList<>();
+    private final boolean analyzes;
     private final boolean isExplained;
     private final DuckConnection connection;
     private final NativeMemory memory;
@@ -69,22 +75,19 @@ final class DuckQuery implements Rows {
         T of(PreparedStatement statement) throws SQLException;
     }
 
-    DuckQuery(
-            DuckDatabase database,
-            List<Token> statement,
-            @Nullable PrintedQuery printed,
-            QueryContext context,
-            Runnable betweenChunks) {
-        this.printed = printed;
+    DuckQuery(DuckDatabase database, List<Token> statement, PlannedRun planned, QueryContext context) {
+        this.planned = planned;
+        this.printed = planned.printed();
         Tokens tokens = new Tokens(statement);
         this.isExplained = tokens.take("explain");
-        String explain = tokens.take("analyze") || tokens.take("(", "analyze", ")") ? "EXPLAIN ANALYZE" : "EXPLAIN";
+        this.analyzes = tokens.take("analyze") || tokens.take("(", "analyze", ")");
+        String explain = analyzes ? "EXPLAIN ANALYZE" : "EXPLAIN";
         if (tokens.isAtEnd()) {
             throw tokens.unexpected();
         }
         this.database = database;
         this.context = context;
-        this.betweenChunks = betweenChunks;
+
         this.unserved = new UnservedRelations(database, context);
         this.query = printed != null ? new DuckText(tokens.rest()) : Dialect.translate(tokens.rest(), context);
         this.text = isExplained ? query.between(explain, "") : query;
@@ -126,11 +129,11 @@ final class DuckQuery implements Rows {
     /** Closes the query if it fails. */
     <T> T prepare(Use<T> use) {
         isWorking = true;
-        TableScan.Reading reading = new TableScan.Reading(this::scan, betweenChunks);
+        TableScan.Reading reading = new TableScan.Reading(this::scan, this::betweenChunks);
         scans = reading;
         try (reading) {
             if (printed != null) {
-                printed.kernels().open(this::checkInterrupted);
+                printed.kernels().open(this::checkInterrupted, planned.session());
                 connection.setZone(context.zone());
                 statement = connection.jdbc().prepareStatement(text.sql());
                 return use.of(statement);
@@ -201,31 +204,31 @@ final class DuckQuery implements Rows {
         return found == null ? Long.MAX_VALUE : found.size();
     }
 
-    private Scannable scan(String signature) {
-        Scannable table = Optional.ofNullable(printed)
-                .flatMap(PrintedQuery::computed)
+    private void betweenChunks() {
+        turn.pauseIfDue(context.cancellation()::isDue);
+        checkInterrupted();
+    }
+
+    private Scannable scan(String signature, int number) {
+        Scannable table = planned.computed()
                 .filter(result -> ScanSql.signature(result.descriptor()).equals(signature))
                 .map(result -> result.rows().apply(unserved.reader()))
-                .orElseGet(() -> table(signature));
+                .orElseGet(() -> table(signature, number));
         scanned.put(signature, table.descriptor());
         return table;
     }
 
-    private Scannable table(String signature) {
+    private Scannable table(String signature, int number) {
         TableMoment table = context.tables().values().stream()
                 .filter(one -> ScanSql.signature(one.descriptor()).equals(signature))
                 .findFirst()
                 .orElse(null);
         if (table == null) {
-            return Optional.ofNullable(unserved.find(signature))
-                    .orElseThrow(() -> new SqlFailure(
-                            SqlState.TABLE_CHANGED,
-                            "a table was added or got other columns during the transaction",
-                            "Run it again."));
+            return Optional.ofNullable(unserved.find(signature)).orElseThrow(QueryContext::tableChanged);
         }
-        RowCondition visible = context.rights().rowsOf(table.descriptor());
+        TableAccess access = new TableAccess(table, context.rights(), context.overlays());
         String name = table.descriptor().name();
-        SqlTable.requireReadable(name, table.state(), table.isSettled());
+        accesses.add(access);
         List<TableColumn> its = table.descriptor().columns();
         if (printed == null
                 && (context.tables().keySet().stream()
@@ -243,7 +246,7 @@ final class DuckQuery implements Rows {
                     "Rename one in the pipeline.");
         }
         try {
-            return visible.isAll() ? context.rows().apply(table) : Scannable.of(table.where(visible));
+            return access.scannable(planned.selection(name, number), this::betweenChunks);
         } catch (UnreadableRowsException e) {
             throw SqlTable.unreadable(e);
         }
@@ -321,7 +324,7 @@ final class DuckQuery implements Rows {
             checkInterrupted();
             if (hasRow) {
                 return isExplained
-                        ? new Object[] {result.getString(2)}
+                        ? new Object[] {result.getString(2) + paths()}
                         : printed != null ? printed.row(result) : DuckValues.row(result, columns);
             }
             close();
@@ -331,6 +334,21 @@ final class DuckQuery implements Rows {
         } finally {
             isWorking = false;
         }
+    }
+
+    /** The lines that {@code EXPLAIN} adds to DuckDB's plan. */
+    private String paths() {
+        Objects.requireNonNull(scans).endScans();
+        return accesses.stream()
+                .filter(access -> !analyzes || !access.isFirstLoop())
+                .map(access -> "\n" + access.describe(analyzes))
+                .distinct()
+                .collect(Collectors.joining());
+    }
+
+    @Override
+    public long examined() {
+        return accesses.stream().mapToLong(TableAccess::examined).sum();
     }
 
     private SqlFailure failed(SQLException cause) {

@@ -1,15 +1,25 @@
 package io.millrace.sql.duck;
 
+import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.exec.ReadEnvironment;
+import io.millrace.sql.exec.ReadPlan;
 import io.millrace.sql.table.Cancellation;
+import io.millrace.sql.table.GeneratedKey;
+import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.ProjectRelations;
-import io.millrace.sql.table.Scannable;
+import io.millrace.sql.table.SessionCaller;
+import io.millrace.sql.table.TableAccess;
 import io.millrace.sql.table.TableRights;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Token;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * What a query sees of its session.
  *
  * @param tables all served tables by name, at the moment that the query reads
- * @param rows what the query sees of such a table
+ * @param overlays what else the query sees of such a table
  * @param isWritable whether the session may write the table of a name, if it may read it
  * @param settings by name, whatever its case
  * @param warn tells the client something about the result
@@ -25,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record QueryContext(
         Map<String, TableMoment> tables,
-        Function<TableMoment, Scannable> rows,
+        Overlay.Provider overlays,
         TableRights rights,
         Predicate<String> isWritable,
         Map<String, String> settings,
@@ -38,10 +48,10 @@ public record QueryContext(
         ProjectRelations relations) {
 
     /** The same with other rows for one table. */
-    public QueryContext replacing(Scannable other) {
+    public QueryContext replacing(TableDescriptor replaced, Overlay other) {
         return new QueryContext(
                 tables,
-                table -> table.descriptor().equals(other.descriptor()) ? other : rows.apply(table),
+                (table, wanted) -> table.descriptor().equals(replaced) ? other : overlays.over(table, wanted),
                 rights,
                 isWritable,
                 settings,
@@ -52,5 +62,44 @@ public record QueryContext(
                 transactionStart,
                 transactionRows,
                 relations);
+    }
+
+    /**
+     * For one run of a plan.
+     *
+     * @param named names the tables that it reads
+     */
+    public ReadEnvironment environment(List<@Nullable Object> parameters, List<Token> named, SessionCaller session) {
+        return new ReadEnvironment(
+                parameters,
+                (function, arguments) -> SessionValues.isKnown(function)
+                        ? new SessionValues(this, named).value(function, arguments)
+                        : session.call(function, arguments),
+                this::access,
+                cancellation::check);
+    }
+
+    /** Whether its served tables have the columns that it was planned for. */
+    public boolean hasTablesOf(ReadPlan plan) {
+        return plan.servedTables().allMatch(this::has);
+    }
+
+    private boolean has(TableDescriptor planned) {
+        TableMoment table = tables.get(planned.name());
+        return table != null && GeneratedKey.withColumns(table.descriptor()).equals(GeneratedKey.withColumns(planned));
+    }
+
+    private TableAccess access(TableDescriptor planned) {
+        if (!has(planned)) {
+            throw tableChanged();
+        }
+        return new TableAccess(Objects.requireNonNull(tables.get(planned.name())), rights, overlays);
+    }
+
+    static SqlFailure tableChanged() {
+        return new SqlFailure(
+                SqlState.TABLE_CHANGED,
+                "a table was added or got other columns during the transaction",
+                "Run it again.");
     }
 }

@@ -20,14 +20,14 @@ final class ScanSql {
         return table.name() + GeneratedKey.withColumns(table);
     }
 
-    /** The FROM item, whose columns are {@code c0}, {@code c1}, … */
-    static String call(TableDescriptor table) {
-        return FUNCTION + "(" + Token.string(signature(table)) + ")";
+    /** The FROM item, whose columns are {@code c0}, {@code c1}, … The number is that of a scan in a printed query, or -1. */
+    static String call(TableDescriptor table, int number) {
+        return FUNCTION + "(" + Token.string(signature(table)) + ", " + number + ")";
     }
 
     /** The query of a table's view, which has the first of its stored columns. */
     static String select(TableDescriptor table, List<TableColumn> columns) {
-        StringJoiner items = new StringJoiner(", ", "SELECT ", " FROM " + call(table) + " AS stored");
+        StringJoiner items = new StringJoiner(", ", "SELECT ", " FROM " + call(table, -1) + " AS stored");
         for (int i = 0; i < columns.size(); i++) {
             SqlType type = SqlType.ofFlink(columns.get(i).type());
             String stored = "stored.c" + i;

@@ -29,6 +29,7 @@ final class Scripts {
     /** How many expressions the macros of a query may add to it. DuckDB neither counts their memory nor can be interrupted there. */
     private static final double MAX_ADDED_EXPRESSIONS = 100_000;
 
+    private static final String CATALOG_FUNCTIONS = resource("functions.sql");
     private static final int TOKENS_PER_EXPRESSION = 3;
     private static final Macro BUILT_IN = new Macro(List.of(), 0);
     private static final Map<String, Macro> MACROS = new HashMap<>();
@@ -69,6 +70,10 @@ final class Scripts {
 
     static boolean hasView(String name) {
         return ALL.contains("CREATE VIEW " + name + " ");
+    }
+
+    static boolean isCatalogFunction(String name) {
+        return !SessionValues.isKnown(name) && CATALOG_FUNCTIONS.contains("CREATE MACRO " + name + "(");
     }
 
     static boolean hasMacro(String name) {

@@ -2,6 +2,7 @@ package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.serve.log.ExactJson;
+import io.millrace.sql.table.SessionCaller;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.nio.charset.StandardCharsets;
@@ -16,18 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The functions that act on a session, such as {@code nextval}. DuckDB runs a query on the thread of its session, which is how a call finds it. */
 public final class SessionCalls {
-    private static final ThreadLocal<Handler> HANDLER = new ThreadLocal<>();
-
-    /** Takes arguments and gives results as text. */
-    public interface Handler {
-        @Nullable
-        String call(String function, List<String> arguments);
-    }
+    private static final ThreadLocal<SessionCaller> HANDLER = new ThreadLocal<>();
 
     private SessionCalls() {}
 
     /** For the rest of this thread's life. */
-    public static void handleWith(Handler handler) {
+    public static void handleWith(SessionCaller handler) {
         HANDLER.set(handler);
     }
 
@@ -42,14 +37,11 @@ public final class SessionCalls {
         }
     }
 
-    /** @param arguments a JSON array; the result is NULL if one of them is */
+    /** @param arguments a JSON array */
     private static @Nullable String call(String function, String arguments) {
-        List<String> texts = new ArrayList<>();
+        List<@Nullable String> texts = new ArrayList<>();
         for (JsonNode argument : ExactJson.tree(arguments.getBytes(StandardCharsets.UTF_8))) {
-            if (argument.isNull()) {
-                return null;
-            }
-            texts.add(argument.asText());
+            texts.add(argument.isNull() ? null : argument.asText());
         }
         try {
             return Optional.ofNullable(HANDLER.get())

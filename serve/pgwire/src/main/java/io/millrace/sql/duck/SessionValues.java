@@ -13,6 +13,7 @@ import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.TextValues;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -137,7 +139,7 @@ final class SessionValues {
         } else if (function.is("pg_backend_pid")) {
             return Arguments.literal(context.processId(), BaseType.INT4.single());
         } else if (function.is("millrace_epoch") && arguments.isEmpty()) {
-            return epoch(named.isEmpty() ? context.tables().values() : named, function);
+            return Arguments.literal(epoch(null, function.offset()), BaseType.INT8.single());
         }
         Tokens tokens = new Tokens(arguments);
         if (tokens.peek().kind() != Token.Kind.STRING) {
@@ -151,25 +153,65 @@ final class SessionValues {
         tokens.take("::", "text");
         boolean mayBeMissing = tokens.take(",") && TextValues.bool(tokens.next().text());
         tokens.expectEnd();
-        if (function.is("millrace_epoch")) {
-            TableMoment table = context.tables().get(name.text());
-            if (table == null) {
-                throw SqlTables.unknown(name.text(), context.tables().keySet(), name.offset());
-            }
-            return epoch(List.of(table), function);
-        }
-        String value = context.settings().get(name.text());
-        if (value == null && !mayBeMissing) {
-            throw new SqlFailure(
-                    SqlState.UNKNOWN_SETTING,
-                    "there is no setting \"" + name.text() + "\"",
-                    "SHOW ALL lists them.",
-                    name.offset());
-        }
-        return text(value);
+        return function.is("millrace_epoch")
+                ? Arguments.literal(epoch(name.text(), name.offset()), BaseType.INT8.single())
+                : text(setting(name.text(), mayBeMissing, name.offset()));
     }
 
-    private static String epoch(Collection<TableMoment> tables, Token function) {
+    /** Whether {@link #value} computes it. */
+    static boolean isKnown(String function) {
+        return USERS.contains(function)
+                || FUNCTIONS.contains(function)
+                || Set.of("current_schema", "current_catalog", "current_database", "version")
+                        .contains(function);
+    }
+
+    /** For a query that is bound. */
+    @Nullable
+    String value(String function, List<@Nullable String> arguments) {
+        if (arguments.contains(null)) {
+            return null;
+        }
+        Object value =
+                switch (function) {
+                    case "now" -> context.transactionStart().truncatedTo(ChronoUnit.MICROS);
+                    case "pg_backend_pid" -> context.processId();
+                    case "millrace_epoch" -> epoch(arguments.isEmpty() ? null : arguments.get(0), -1);
+                    case "current_setting" ->
+                        setting(
+                                String.valueOf(arguments.get(0)),
+                                arguments.size() > 1 && "true".equals(arguments.get(1)),
+                                -1);
+                    case "current_schema" ->
+                        SearchPath.parse(context.settings().getOrDefault(SearchPath.SETTING, ""))
+                                .existing(context.relations().schemas())
+                                .stream()
+                                .findFirst()
+                                .orElse(null);
+                    case "current_catalog", "current_database" -> "millrace";
+                    case "version" -> "PostgreSQL " + context.settings().get("server_version") + " (Millrace)";
+                    default -> context.settings().get("session_authorization");
+                };
+        return value == null ? null : value.toString();
+    }
+
+    private @Nullable String setting(String name, boolean mayBeMissing, int offset) {
+        String value = context.settings().get(name);
+        if (value == null && !mayBeMissing) {
+            throw new SqlFailure(
+                    SqlState.UNKNOWN_SETTING, "there is no setting \"" + name + "\"", "SHOW ALL lists them.", offset);
+        }
+        return value;
+    }
+
+    /** @param name null for the tables of the statement */
+    private @Nullable Long epoch(@Nullable String name, int offset) {
+        if (name != null) {
+            return Optional.ofNullable(context.tables().get(name))
+                    .orElseThrow(() -> SqlTables.unknown(name, context.tables().keySet(), offset))
+                    .epoch();
+        }
+        Collection<TableMoment> tables = named.isEmpty() ? context.tables().values() : named;
         List<Long> epochs = tables.stream()
                 .map(TableMoment::epoch)
                 .filter(Objects::nonNull)
@@ -181,9 +223,9 @@ final class SessionValues {
                     "the tables belong to several pipelines, and each counts its own epochs",
                     "Name a table: millrace_epoch("
                             + Token.string(tables.iterator().next().descriptor().name()) + ").",
-                    function.offset());
+                    offset);
         }
-        return Arguments.literal(epochs.isEmpty() ? null : epochs.get(0), BaseType.INT8.single());
+        return epochs.isEmpty() ? null : epochs.get(0);
     }
 
     private static String text(@Nullable String value) {

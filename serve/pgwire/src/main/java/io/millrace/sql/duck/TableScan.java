@@ -2,6 +2,7 @@ package io.millrace.sql.duck;
 
 import io.millrace.serve.store.ChunkReader;
 import io.millrace.serve.store.ColumnVector;
+import io.millrace.serve.store.RowSnapshot;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.store.ValueType;
 import io.millrace.sql.table.GeneratedKey;
@@ -15,8 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BiPredicate;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.duckdb.DuckDBDataChunkWriter;
 import org.duckdb.DuckDBFunctions;
@@ -38,14 +38,14 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
 
     /** Says, until it is closed, what the queries read that this thread prepares. */
     static final class Reading implements AutoCloseable {
-        private final Function<String, Scannable> tables;
+        private final BiFunction<String, Integer, Scannable> tables;
         private final Queue<Scannable.Scan> open = new ConcurrentLinkedQueue<>();
         private final Runnable betweenChunks;
         private final @Nullable Reading outer = READING.get();
         private volatile @Nullable SqlFailure failure;
 
-        /** @param tables by {@link ScanSql#signature} */
-        Reading(Function<String, Scannable> tables, Runnable betweenChunks) {
+        /** @param tables by {@link ScanSql#signature} and the number of the scan */
+        Reading(BiFunction<String, Integer, Scannable> tables, Runnable betweenChunks) {
             this.tables = tables;
             this.betweenChunks = betweenChunks;
             READING.set(this);
@@ -79,7 +79,7 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
     static final class Position {
         private final int[] columns;
         private Scannable.@Nullable Scan scan;
-        private Scannable.@Nullable Part part;
+
         private @Nullable ChunkReader chunks;
 
         Position(int[] columns) {
@@ -95,26 +95,16 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
             while (true) {
                 ChunkReader reader = chunks;
                 int count = reader == null ? 0 : reader.next();
-                if (reader == null || part == null || count == 0) {
-                    part = scan.next();
-                    if (part == null) {
-                        return new int[0];
-                    }
-                    chunks = part.rows().chunks(capacity);
-                    continue;
+                if (reader != null && count > 0) {
+                    int[] rows = new int[count];
+                    Arrays.setAll(rows, reader::row);
+                    return rows;
                 }
-                scan.noteVisited(count);
-                BiPredicate<ChunkReader, Integer> isHidden = part.isHidden();
-                int[] rows = new int[count];
-                int kept = 0;
-                for (int i = 0; i < count; i++) {
-                    if (isHidden == null || !isHidden.test(reader, i)) {
-                        rows[kept++] = reader.row(i);
-                    }
+                RowSnapshot part = scan.next();
+                if (part == null) {
+                    return new int[0];
                 }
-                if (kept > 0) {
-                    return kept == count ? rows : Arrays.copyOf(rows, kept);
-                }
+                chunks = part.chunks(capacity);
             }
         }
     }
@@ -123,6 +113,7 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         try (DuckDBTableFunctionBuilder builder = DuckDBFunctions.tableFunction()) {
             builder.withName(ScanSql.FUNCTION)
                     .withParameter(String.class)
+                    .withParameter(Integer.class)
                     .withProjectionPushdown()
                     .withFunction(new TableScan())
                     .register(connection);
@@ -133,7 +124,8 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
     public Bound bind(DuckDBTableFunctionBindInfo info) throws SQLException {
         Reading reading = READING.get();
         try {
-            Scannable table = reading.tables.apply(info.getParameter(0).getString());
+            Scannable table = reading.tables.apply(
+                    info.getParameter(0).getString(), info.getParameter(1).getInt());
             List<ValueType> types = GeneratedKey.withColumns(table.descriptor()).stream()
                     .map(column -> ValueType.of(column.type()))
                     .toList();
@@ -160,8 +152,8 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
     public long apply(DuckDBTableFunctionCallInfo info, DuckDBDataChunkWriter chunk) {
         Bound bound = info.getBindData();
         Position position = info.getInitData();
-        bound.reading().betweenChunks.run();
         try {
+            bound.reading().betweenChunks.run();
             int[] rows = position.advance(bound, (int) chunk.capacity());
             for (int i = 0; rows.length > 0 && i < position.columns.length; i++) {
                 int column = position.columns[i];

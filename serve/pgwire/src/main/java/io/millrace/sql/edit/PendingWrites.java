@@ -2,20 +2,24 @@ package io.millrace.sql.edit;
 
 import io.millrace.access.Audit;
 import io.millrace.access.AuditEntry;
+import io.millrace.serve.store.Restriction;
+import io.millrace.serve.store.RowKey;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
-import io.millrace.sql.table.Scannable;
+import io.millrace.sql.table.Overlay;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,21 +71,27 @@ public final class PendingWrites {
         return written != null && !written.changes().isEmpty();
     }
 
-    /** A table as this transaction sees it. Later writes do not affect the result, so an open cursor keeps its rows. */
-    public Scannable over(TableMoment moment) {
+    /** What this transaction has written to a table. Later writes do not affect the result, so an open cursor keeps its rows. */
+    public @Nullable Overlay over(TableMoment moment, Restriction wanted) {
         Table written = tables.get(moment.descriptor().name());
         if (written == null || written.changes().isEmpty()) {
-            return Scannable.of(moment);
+            return null;
         }
         requireSame(written.descriptor(), moment.descriptor());
-        return Scannable.of(
-                moment,
-                written.changes().values().stream()
-                        .map(ProjectEdits.Change::key)
-                        .toList(),
-                written.changes().values().stream()
-                        .flatMap(change -> Stream.ofNullable(change.row()))
-                        .toList());
+        Set<RowKey> keys = wanted.keys(moment.columns());
+        Collection<ProjectEdits.Change> changes = keys == null
+                ? written.changes().values()
+                : keys.stream()
+                        .flatMap(key -> Stream.ofNullable(written.changes().get(key.parts())))
+                        .toList();
+        return changes.isEmpty()
+                ? null
+                : Overlay.changing(
+                        moment.descriptor(),
+                        changes.stream().map(ProjectEdits.Change::key).toList(),
+                        changes.stream()
+                                .flatMap(change -> Stream.ofNullable(change.row()))
+                                .toList());
     }
 
     /** Fails if the definition of a table has changed since a transaction used it. */

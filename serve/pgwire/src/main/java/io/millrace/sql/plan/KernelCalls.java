@@ -11,6 +11,8 @@ import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.DivisionByZeroException;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.postgres.KernelValues;
+import io.millrace.planner.postgres.BoundRead;
+import io.millrace.sql.table.SessionCaller;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.sql.Connection;
@@ -51,6 +53,7 @@ public final class KernelCalls implements AutoCloseable {
     private final long maxValueBytes;
     private volatile Runnable checkCanceled = () -> {};
     private volatile @Nullable SqlFailure failure;
+    private volatile @Nullable SessionCaller session;
 
     private interface Term {
         @Nullable
@@ -80,13 +83,31 @@ public final class KernelCalls implements AutoCloseable {
     /** Whether Java can compute it from its operands. */
     private static boolean isComputable(Expression value) {
         return value instanceof Call call
-                && (call.calls("ARRAY") || Kernel.of(call.function()).isPresent());
+                && (call.calls("ARRAY")
+                        || callsSession(call)
+                        || Kernel.of(call.function()).isPresent());
+    }
+
+    private static boolean callsSession(Expression value) {
+        return value instanceof Call call
+                && (call.calls(BoundRead.SESSION_VALUE) || call.calls(BoundRead.SESSION_CALL));
+    }
+
+    /** @param operands the name of the function, and its arguments */
+    public static @Nullable String callSession(SessionCaller session, @Nullable Object[] operands) {
+        List<@Nullable String> texts = new ArrayList<>();
+        for (int i = 1; i < operands.length; i++) {
+            texts.add((String) operands[i]);
+        }
+        return session.call(String.valueOf(operands[0]), texts);
     }
 
     /** Whether it consists of literals and kernels. */
     static boolean isConstant(Expression value) {
         return value instanceof Literal
-                || (isComputable(value) && Scalars.children(value).stream().allMatch(KernelCalls::isConstant));
+                || (isComputable(value)
+                        && !callsSession(value)
+                        && Scalars.children(value).stream().allMatch(KernelCalls::isConstant));
     }
 
     /** As kernels take it. */
@@ -136,7 +157,7 @@ public final class KernelCalls implements AutoCloseable {
                 arguments[i] = operands.get(i).of(row);
             }
             if (kernel == null) {
-                return Arrays.asList(arguments);
+                return callsSession(value) ? callSession(requireNonNull(session), arguments) : Arrays.asList(arguments);
             }
             requireSize(kernel.generatedLength(arguments), maxValueBytes);
             return kernel.evaluate(arguments);
@@ -214,7 +235,8 @@ public final class KernelCalls implements AutoCloseable {
     }
 
     /** Lets DuckDB make the calls, until this is closed. */
-    public void open(Runnable check) {
+    public void open(Runnable check, SessionCaller functions) {
+        session = functions;
         checkCanceled = check;
         OPEN.putAll(programs);
     }

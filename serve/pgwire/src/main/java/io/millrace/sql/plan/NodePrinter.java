@@ -7,7 +7,6 @@ import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Lists.range;
 import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.optimizer.logical.Scalars.operator;
-import static java.util.Objects.requireNonNull;
 
 import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.Aggregation;
@@ -41,7 +40,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -50,12 +49,12 @@ import org.jspecify.annotations.Nullable;
 final class NodePrinter {
     private final ScalarPrinter scalars;
     private final AggregatePrinter aggregates;
-    private final UnaryOperator<String> scans;
+    private final Function<ScanNode, String> scans;
     private final Map<SharedNode.Definition, String> sharedNames = new HashMap<>();
     private final List<String> shared = new ArrayList<>();
 
-    /** @param scans by the name of a table, gives the FROM item with its columns {@code c0}, {@code c1}, … */
-    NodePrinter(KernelCalls kernels, UnaryOperator<String> scans) {
+    /** @param scans gives the FROM item with its columns {@code c0}, {@code c1}, … */
+    NodePrinter(KernelCalls kernels, Function<ScanNode, String> scans) {
         this.scalars = new ScalarPrinter(kernels);
         this.aggregates = new AggregatePrinter(scalars);
         this.scans = scans;
@@ -110,8 +109,7 @@ final class NodePrinter {
                             scan.positions(),
                             (column, position) ->
                                     as(Representation.ofStored("stored.c" + position, column.type()), column)),
-                    scans.apply(requireNonNull(scan.source().table().identifier())
-                                    .getObjectName()) + " AS stored");
+                    scans.apply(scan) + " AS stored");
         } else if (node instanceof ProjectNode project) {
             return select(
                     map(project.assignments(), each -> as(scalars.print(each.value()), each.column())),

@@ -1,17 +1,16 @@
 package io.millrace.sql.plan;
 
-import io.millrace.optimizer.Optimizer;
 import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.type.NamedType;
 import io.millrace.planner.postgres.BoundRead;
-import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.type.SqlType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.VarCharType;
@@ -20,16 +19,18 @@ import org.jspecify.annotations.Nullable;
 /** A bound query as DuckDB runs it. */
 public final class PrintedQuery {
     private final KernelCalls kernels;
-    private final ReadCatalog catalog;
+    private final List<ScanNode> scanned = new ArrayList<>();
     private final String sql;
     private final List<LogicalType> types = new ArrayList<>();
 
     /**
-     * @param scans by the name of a table, gives the FROM item with its columns {@code c0}, {@code c1}, …
+     * @param rows the optimized plan
+     * @param scans by the name of a table and the number of its scan, gives the FROM item with its columns {@code c0}, {@code c1}, …
      * @throws UnprintableException if only the engine can run it
      */
-    public PrintedQuery(BoundRead query, ReadCatalog catalog, UnaryOperator<String> scans, long maxValueBytes) {
-        this.catalog = catalog;
+    public PrintedQuery(
+            BoundRead query, LogicalNode rows, BiFunction<String, Integer, String> scans, long maxValueBytes) {
+
         this.kernels = new KernelCalls(maxValueBytes);
         List<String> items = new ArrayList<>();
         for (Column column : query.columns()) {
@@ -43,17 +44,19 @@ public final class PrintedQuery {
                             ? Representation.asJson(name, type) + "::VARCHAR"
                             : type instanceof ArrayType ? kernels.transported(name, type) : name);
         }
-        this.sql = new NodePrinter(kernels, scans)
-                .query(items, Optimizer.forRead(query.rows(), catalog.context()), query.order());
+        this.sql = new NodePrinter(kernels, scan -> {
+                    scanned.add(scan);
+                    return scans.apply(ReadCatalog.nameOf(scan), scanned.size() - 1);
+                })
+                .query(items, rows, query.order());
     }
 
     public String sql() {
         return sql;
     }
 
-    /** The result of the engine, if that is all that it reads. */
-    public Optional<ProjectRelations.Computed> computed() {
-        return catalog.computed();
+    public ScanNode scan(int number) {
+        return scanned.get(number);
     }
 
     public KernelCalls kernels() {

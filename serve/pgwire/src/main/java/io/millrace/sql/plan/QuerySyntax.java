@@ -30,6 +30,15 @@ public final class QuerySyntax {
         }
     }
 
+    /** Of a query that no client has written. */
+    public QuerySyntax(Query parsed) {
+        this.query = parsed;
+    }
+
+    public String text() {
+        return text.toString();
+    }
+
     /** @throws Refusal at a syntax error */
     public Query query() {
         if (query == null) {
@@ -50,9 +59,17 @@ public final class QuerySyntax {
         return ofValue != null
                 ? KernelCalls.failureOf(ofValue, offset)
                 : new SqlFailure(
-                        query == null ? SqlState.SYNTAX : SqlState.MALFORMED_QUERY,
-                        String.valueOf(refusal.getMessage()),
-                        refusal.hint(),
-                        offset);
+                        stateOf(refusal.missing()), String.valueOf(refusal.getMessage()), refusal.hint(), offset);
+    }
+
+    private SqlState stateOf(Refusal.@Nullable Missing missing) {
+        if (missing == null) {
+            return query == null ? SqlState.SYNTAX : SqlState.MALFORMED_QUERY;
+        }
+        return switch (missing) {
+            case TABLE -> SqlState.UNKNOWN_TABLE;
+            case COLUMN -> SqlState.UNKNOWN_COLUMN;
+            case FUNCTION -> SqlState.UNKNOWN_FUNCTION;
+        };
     }
 }

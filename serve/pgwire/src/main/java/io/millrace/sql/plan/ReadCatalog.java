@@ -9,6 +9,7 @@ import io.millrace.optimizer.logical.Lists;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.plan.expression.ConstantEvaluator;
+import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.catalog.Catalog;
@@ -26,13 +27,16 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.connector.source.DynamicTableSource;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.VarCharType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +52,8 @@ public final class ReadCatalog implements Catalog {
     private final SearchPath path;
     private final ZonedDateTime now;
     private ProjectRelations.@Nullable Computed computed;
+    private boolean hasGivenClock;
+    private boolean readsUnknownKeysAsText;
 
     /** @param now the start of the transaction, in the session's time zone */
     public ReadCatalog(
@@ -72,7 +78,36 @@ public final class ReadCatalog implements Catalog {
         read.put(result.descriptor().name(), result.descriptor());
     }
 
-    Optional<ProjectRelations.Computed> computed() {
+    /** The name of its table among those that are {@link #read}. */
+    public static String nameOf(ScanNode scan) {
+        return Objects.requireNonNull(scan.source().table().identifier()).getObjectName();
+    }
+
+    /** Whether the time is a constant of the plan. */
+    public boolean hasGivenClock() {
+        return hasGivenClock;
+    }
+
+    /** Has key columns read as text if their type has no operations here: an opaque type, or an enum on a replica. Equal texts are equal keys. */
+    public void readUnknownKeysAsText() {
+        readsUnknownKeysAsText = true;
+    }
+
+    private LogicalType typeOf(TableDescriptor table, TableColumn column) {
+        boolean isText = readsUnknownKeysAsText
+                && table.primaryKey().contains(column.name())
+                && column.textType()
+                        .filter(type -> type.family() == TextType.Family.OPAQUE
+                                || (type.family() == TextType.Family.ENUM
+                                        && definitions.types().labels(type).isEmpty()))
+                        .isPresent();
+        return isText
+                ? VarCharType.STRING_TYPE
+                : LogicalTypeParser.parse(column.type(), ReadCatalog.class.getClassLoader())
+                        .copy(true);
+    }
+
+    public Optional<ProjectRelations.Computed> computed() {
         return Optional.ofNullable(computed);
     }
 
@@ -93,6 +128,7 @@ public final class ReadCatalog implements Catalog {
 
     @Override
     public Optional<Instant> now() {
+        hasGivenClock = true;
         return Optional.of(now.toInstant());
     }
 
@@ -142,12 +178,8 @@ public final class ReadCatalog implements Catalog {
             read.put(name, table);
             List<TableColumn> columns = name.equals(table.name()) ? table.columns() : table.storedColumns();
             // Any cell can be NULL: other programs can write a table's topic.
-            RowType type = new RowType(map(
-                    columns,
-                    column -> new RowType.RowField(
-                            column.name(),
-                            LogicalTypeParser.parse(column.type(), ReadCatalog.class.getClassLoader())
-                                    .copy(true))));
+            RowType type =
+                    new RowType(map(columns, column -> new RowType.RowField(column.name(), typeOf(table, column))));
             ScanNode.Source source = new ScanNode.Source(
                     new CatalogTable(
                             ObjectIdentifier.of("millrace", "public", name),

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * How the values of a plan are held in DuckDB. Dates and times are the integers that {@link KernelValues} describes, so DuckDB's calendar and time zone
  * play no part. Bytes are hexadecimal text, and structs and maps the JSON of served rows.
  */
-final class Representation {
+public final class Representation {
     private Representation() {}
 
     static String name(LogicalType type) {
@@ -173,7 +173,7 @@ final class Representation {
     }
 
     /** A value of a kernel as {@link BaseType} describes it. */
-    static @Nullable Object forClient(@Nullable Object value, LogicalType type) {
+    public static @Nullable Object forClient(@Nullable Object value, LogicalType type) {
         if (value == null) {
             return null;
         }

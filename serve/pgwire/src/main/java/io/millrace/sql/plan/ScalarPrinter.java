@@ -14,6 +14,7 @@ import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.postgres.KernelValues;
+import io.millrace.planner.postgres.BoundRead;
 import io.millrace.sql.text.Token;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +123,7 @@ final class ScalarPrinter {
                                                 operand(call, 1).type()) + ", '$')",
                                 type);
             case "ONLY_VALUE" -> "only_value(" + list + ")";
+            case BoundRead.SESSION_VALUE, BoundRead.SESSION_CALL -> kernels.print(call, this::print);
             case "RAND" -> "random()";
             case "UUID" -> "uuid()::VARCHAR";
             default ->

@@ -81,7 +81,7 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
         Tokens tokens = new Tokens(statement);
         if (tokens.takeAny("comment", "do")) {
             return "";
-        } else if (tokens.take("create", "index") || !tokens.takeAny("create", "drop", "alter")) {
+        } else if (!tokens.takeAny("create", "drop", "alter")) {
             return null;
         }
         tokens.take("or", "replace");

@@ -4,43 +4,59 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.range;
 import static io.millrace.optimizer.logical.Lists.zip;
 
+import io.millrace.base.CpuShares;
+import io.millrace.optimizer.logical.Lists;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.sql.duck.Arguments;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
+import io.millrace.sql.exec.DirectPlan;
+import io.millrace.sql.exec.PlanCache;
+import io.millrace.sql.exec.ReadEnvironment;
+import io.millrace.sql.exec.ReadPlan;
+import io.millrace.sql.exec.ScanSelections;
+import io.millrace.sql.exec.StatementStatistics;
 import io.millrace.sql.plan.TypedColumns;
-import io.millrace.sql.table.IndexScan;
-import io.millrace.sql.table.KeyLookup;
 import io.millrace.sql.table.Rows;
+import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query. It runs in the first of three ways that applies: as a look-up by key; as a {@link PlannedRead}; or as DuckDB reads its text. The last is the way of a
- * project in Flink's dialect, and of the queries that a view could not have, such as those of the catalog.
+ * A query. In PostgreSQL's dialect, the binder plans it, and the plan runs directly if it touches few rows, or else in DuckDB. DuckDB reads the text itself in a project of
+ * Flink's dialect, for the catalog, and, with a warning, for what the binder refuses.
  */
 final class PreparedQuery implements Prepared {
+    private static final PlanCache.Fact<StatementStatistics.Shape> SHAPE = new PlanCache.Fact<>("shape");
+    private static final PlanCache.Fact<List<SqlType>> PARAMETERS = new PlanCache.Fact<>("parameters");
+
     private final Session session;
     private final List<Token> tokens;
     private final QueryPlanner planner;
     private final List<SqlType> types;
     private final ClientTypes clients;
     private final boolean isWhole;
-    private @Nullable KeyLookup lookup;
+    private final NeutralQuery neutral;
+    private final boolean hasOwnTemplate;
+    private final boolean asksForEpoch;
+
+    /** The words before the query; none unless it is explained. */
+    private final List<Token> explain;
 
     /** Why the binder last refused the query; null if it has not. */
     private @Nullable SqlFailure refusal;
@@ -59,13 +75,15 @@ final class PreparedQuery implements Prepared {
         this.session = session;
         this.tokens = tokens;
         this.clients = session.tables().clientTypes();
-        this.lookup = KeyLookup.of(tokens, session.tables());
+        this.hasOwnTemplate = DuckDatabase.hasOwnTemplate(tokens);
+        this.asksForEpoch = SqlTables.isNamed("millrace_epoch", tokens);
+        Tokens in = new Tokens(tokens);
+        var unused = in.take("explain") && (in.take("analyze") || in.take("(", "analyze", ")"));
+        this.explain = tokens.subList(0, tokens.size() - in.rest().size());
         List<@Nullable SqlType> all = new ArrayList<>(declared);
         addParameters(tokens, all);
-        this.planner = new QueryPlanner(session, tokens, all);
-        for (int i = 0; lookup != null && i < all.size(); i++) {
-            all.set(i, Objects.requireNonNullElse(all.get(i), lookup.typeOf(i)));
-        }
+        this.planner = new QueryPlanner(session, in.rest(), all);
+        this.neutral = new NeutralQuery(planner, in.rest());
         this.types = all.contains(null) ? inferred(all) : List.copyOf(all);
     }
 
@@ -81,16 +99,24 @@ final class PreparedQuery implements Prepared {
     private List<SqlType> inferred(List<@Nullable SqlType> declared) {
         Supplier<List<SqlType>> ofText =
                 () -> session.database().parameterTypes(tokens, declared, session.context(tokens));
-        PlannedRead planned = planned(Collections.nCopies(declared.size(), null));
+        ReadPlan planned = Optional.ofNullable(bound(QueryPlanner::describe))
+                .or(neutral::describe)
+                .orElse(null);
         return planned == null
                 ? asText(ofText)
-                : forClients(
-                        wanted -> map(
-                                range(declared.size()),
-                                i -> Objects.requireNonNullElseGet(declared.get(i), () -> SqlType.forClients(
-                                                planned.parameterType(i).sql(), wanted)
-                                        .withoutFreeScale())),
-                        ofText);
+                : planner.cached()
+                        .get(
+                                PARAMETERS,
+                                () -> forClients(
+                                        wanted -> map(
+                                                range(declared.size()),
+                                                i -> Objects.requireNonNullElseGet(
+                                                        declared.get(i), () -> SqlType.forClients(
+                                                                        planned.parameterType(i)
+                                                                                .sql(),
+                                                                        wanted)
+                                                                .withoutFreeScale())),
+                                        ofText));
     }
 
     /** Until a project asks for {@code jsonb} and {@code uuid}, such a value is text if it is stored, and has DuckDB's type if it is computed. */
@@ -98,7 +124,9 @@ final class PreparedQuery implements Prepared {
         List<SqlType> wanted = planned.apply(clients);
         List<SqlType> real = planned.apply(ClientTypes.POSTGRES);
         try {
-            List<SqlType> former = wanted.equals(real) ? wanted : ofText.get();
+            List<SqlType> former = wanted.equals(real) || (neutral.isWhole() && !SqlTables.isNamed("uuid", tokens))
+                    ? wanted
+                    : ofText.get();
             return former.size() != wanted.size()
                     ? wanted
                     : map(range(wanted.size()), i -> {
@@ -113,35 +141,37 @@ final class PreparedQuery implements Prepared {
         }
     }
 
-    private @Nullable KeyLookup lookup() {
-        // Its table may have been created since the last call.
-        if (lookup == null || lookup.isStale()) {
-            lookup = KeyLookup.of(tokens, session.tables());
-        }
-        // The transaction may read an earlier table of that name, with other columns.
-        return lookup != null
-                        && session.transaction().keepsMoment()
-                        && !lookup.isOf(session.context(tokens).tables())
-                ? null
-                : lookup;
-    }
-
-    /** Null if the query is left to DuckDB. */
-    @Nullable
-    PlannedRead planned(List<@Nullable String> arguments) {
+    /** Null if the query is left to DuckDB's dialect. */
+    <T> @Nullable T bound(Function<QueryPlanner, T> step) {
         refusal = null;
-        if (!isWhole || !planner.applies()) {
+        if (!isWhole || !planner.applies() || (hasOwnTemplate && allowsFallback())) {
             return null;
         }
         try {
-            return planner.plan(arguments);
+            return step.apply(planner);
         } catch (SqlFailure e) {
-            if (session.settings().get(Settings.DUCKDB_DIALECT).equals("off") && !planner.readsCatalog()) {
-                throw e;
-            }
             refusal = e;
+            if (!allowsFallback()) {
+                throw withoutFallback(e);
+            }
             return null;
         }
+    }
+
+    private boolean allowsFallback() {
+        return session.settings().get(Settings.DUCKDB_DIALECT).equals("on") || DuckDatabase.readsCatalog(tokens);
+    }
+
+    private static SqlFailure withoutFallback(SqlFailure refused) {
+        return !Set.of(SqlState.SYNTAX, SqlState.UNKNOWN_FUNCTION).contains(refused.state())
+                ? refused
+                : new SqlFailure(
+                        refused.state(),
+                        String.valueOf(refused.getMessage()),
+                        (Objects.toString(refused.hint(), "") + " For DuckDB's syntax and functions, SET "
+                                        + Settings.DUCKDB_DIALECT + " = on.")
+                                .strip(),
+                        refused.offset());
     }
 
     private TypedColumns typedColumns() {
@@ -178,13 +208,16 @@ final class PreparedQuery implements Prepared {
 
     @Override
     public List<ResultColumn> columns() {
-        KeyLookup byKey = lookup();
-        if (byKey != null) {
-            return byKey.columns();
-        }
-        PlannedRead planned = planned(Collections.nCopies(types.size(), null));
+        ReadPlan planned = bound(QueryPlanner::describe);
         isDescribedAsText = planned == null;
-        return planned == null ? typedColumns().forClients(asText(this::columnsOfText), clients) : columns(planned);
+        return planned != null
+                ? columns(planned)
+                : neutral.describe().map(this::neutralColumns).orElseGet(() -> typedColumns()
+                        .forClients(asText(this::columnsOfText), clients));
+    }
+
+    private List<ResultColumn> neutralColumns(ReadPlan planned) {
+        return explain.isEmpty() ? NeutralQuery.columns(planned, clients) : DuckDatabase.PLAN;
     }
 
     private List<ResultColumn> columnsOfText() {
@@ -194,16 +227,17 @@ final class PreparedQuery implements Prepared {
                         session.context(tokens));
     }
 
-    private List<ResultColumn> columns(PlannedRead planned) {
-        if (!planner.explain().isEmpty()) {
-            return DuckDatabase.PLAN;
-        }
+    private List<ResultColumn> columns(ReadPlan planned) {
+        return explain.isEmpty() ? planned.columns(this::describe) : DuckDatabase.PLAN;
+    }
+
+    private List<ResultColumn> describe(ReadPlan planned) {
         // The digits of a parameter are not known when the query is described.
         boolean hasDigits = types.stream().noneMatch(type -> type.base() == BaseType.NUMERIC);
         return zip(
-                planned.columns(clients),
+                planned.columnsFor(clients),
                 forClients(
-                        wanted -> map(planned.columns(wanted), ResultColumn::type),
+                        wanted -> map(planned.columnsFor(wanted), ResultColumn::type),
                         () -> map(columnsOfText(), ResultColumn::type)),
                 (column, type) -> new ResultColumn(
                         column.name(), hasDigits ? type : new SqlType(type.base(), type.isArray(), 0, 0)));
@@ -211,27 +245,99 @@ final class PreparedQuery implements Prepared {
 
     @Override
     public Rows run(List<@Nullable Object> arguments) {
-        ZoneId zone = session.settings().zone();
-        KeyLookup byKey = lookup();
-        Rows found = byKey == null ? null : byKey.run(session.read(tokens), types, arguments, zone, session::row);
+        Supplier<Rows> rows = () -> run(arguments, this::context);
+        return !explain.isEmpty()
+                ? rows.get()
+                : session.database()
+                        .statistics()
+                        .measure(
+                                session.statisticsUser(),
+                                planner.cached().get(SHAPE, () -> StatementStatistics.Shape.of(tokens)),
+                                rows);
+    }
+
+    /** @param planned null if DuckDB may read the text */
+    private QueryContext context(@Nullable ReadPlan planned) {
+        List<Token> tables = planned == null
+                ? List.of()
+                : map(planned.tables(), table -> new Token(Token.Kind.QUOTED_NAME, table.name(), -1));
+        return planned != null && planned.readsOnlyServed() && !asksForEpoch
+                ? session.contextOfOnly(session.read(tables))
+                : session.context(session.read(Lists.concat(tokens, tables)));
+    }
+
+    /** @param contexts gives what a plan reads, or for null what the text does */
+    Rows run(List<@Nullable Object> arguments, Function<@Nullable ReadPlan, QueryContext> contexts) {
+        List<@Nullable String> texts = texts(arguments);
+        long revision = session.tables().revision();
+        QueryPlanner.Choice choice = isDescribedAsText ? null : bound(own -> own.choose(texts));
+        QueryContext context = contexts.apply(choice == null ? null : choice.plan());
+        if (choice == null) {
+            return runText(arguments, texts, context);
+        }
+        // The read may have waited for a table that was being altered.
+        return revision != session.tables().revision() && !context.hasTablesOf(choice.plan())
+                ? run(arguments, contexts)
+                : run(choice, texts, columns(choice.plan()), context);
+    }
+
+    Rows run(
+            QueryPlanner.Choice choice,
+            List<@Nullable String> texts,
+            List<ResultColumn> columns,
+            QueryContext context) {
+        Rows rows = runDirectly(choice, columns, context);
+        return rows != null
+                ? rows
+                : session.database()
+                        .run(
+                                explain,
+                                choice.plan().direct() == null ? choice.plan() : planner.custom(texts),
+                                environment(choice, context),
+                                columns,
+                                context);
+    }
+
+    private ReadEnvironment environment(QueryPlanner.Choice choice, QueryContext context) {
+        return context.environment(choice.parameters(), tokens, session.functions());
+    }
+
+    /** Null if it is left to DuckDB. */
+    private @Nullable Rows runDirectly(QueryPlanner.Choice choice, List<ResultColumn> columns, QueryContext context) {
+        DirectPlan direct = choice.plan().direct();
+        if (direct == null || session.settings().get(Settings.DIRECT_READS).equals("off")) {
+            return null;
+        } else if (explain.isEmpty()) {
+            Rows rows = direct.run(environment(choice, context), columns);
+            if (rows != null) {
+                CpuShares.ofProcess().noteUrgent();
+            }
+            return rows;
+        }
+        List<String> lines = direct.explain(environment(choice, context), explain.size() > 1);
+        return lines == null ? null : Rows.ofLines(columns, lines);
+    }
+
+    private Rows runText(List<@Nullable Object> arguments, List<@Nullable String> texts, QueryContext context) {
+        Rows found = !neutral.isWhole()
+                ? null
+                : neutral.choose(texts)
+                        .map(choice -> runDirectly(choice, neutralColumns(choice.plan()), context))
+                        .orElse(null);
         if (found != null) {
             return found;
         }
-        IndexScan scan = new IndexScan(tokens, types, arguments, zone);
-        return run(arguments, named -> session.context(session.read(named), scan));
+        Rows rows = asText(() ->
+                session.database().run(Arguments.bind(tokens, types, arguments), selections(texts, context), context));
+        return checked(rows, tokens, texts).as(typedColumns().forClients(rows.columns(), clients));
     }
 
-    /** @param context gives what the query reads, for tokens that name all its tables */
-    Rows run(List<@Nullable Object> arguments, Function<List<Token>, QueryContext> context) {
-        List<@Nullable String> texts = texts(arguments);
-        PlannedRead planned = isDescribedAsText ? null : planned(texts);
-        if (planned != null) {
-            return planned.run(planner.explain(), columns(planned), context.apply(planned.withTables(tokens)));
-        }
-
-        Rows rows =
-                asText(() -> session.database().run(Arguments.bind(tokens, types, arguments), context.apply(tokens)));
-        return checked(rows, tokens, texts).as(typedColumns().forClients(rows.columns(), clients));
+    /** The rows that DuckDB needs for the text. */
+    ScanSelections selections(List<@Nullable String> texts, QueryContext context) {
+        return neutral.choose(texts)
+                .filter(choice -> context.hasTablesOf(choice.plan()))
+                .map(choice -> choice.plan().selections(environment(choice, context)))
+                .orElse(ScanSelections.NONE);
     }
 
     List<@Nullable String> texts(List<@Nullable Object> arguments) {
@@ -248,6 +354,10 @@ final class PreparedQuery implements Prepared {
         if (refusal != null && planner.needsEngine()) {
             session.warn("DuckDB has run this query with its own functions in place of the project's: "
                     + refusal.getMessage());
+        } else if (isWhole && session.relations().isPostgres() && !DuckDatabase.readsCatalog(tokens)) {
+            session.warn(
+                    "This statement has run in DuckDB's dialect, where values and types can differ from PostgreSQL's"
+                            + (refusal == null ? "." : ": " + refusal.getMessage()));
         }
         if (hasDoubtfulFrame(expressions)) {
             session.warn(

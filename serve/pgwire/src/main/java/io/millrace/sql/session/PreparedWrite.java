@@ -10,14 +10,12 @@ import io.millrace.sql.edit.TableView;
 import io.millrace.sql.edit.WritePlan;
 import io.millrace.sql.edit.WriteSet;
 import io.millrace.sql.edit.WriteSyntax;
-import io.millrace.sql.table.KeyLookup;
+import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.Rows;
-import io.millrace.sql.table.Scannable;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -111,10 +109,7 @@ final class PreparedWrite implements Prepared {
             return List.of();
         }
         WritePlan now = plan(table().rules());
-        KeyLookup plain = KeyLookup.ofItems(now.returning(), session.tables());
-        return plain != null
-                ? plain.columns()
-                : new PreparedQuery(session, now.returning(), new ArrayList<>(types), true).columns();
+        return new PreparedQuery(session, now.returning(), new ArrayList<>(types), true).columns();
     }
 
     @Override
@@ -163,14 +158,12 @@ final class PreparedWrite implements Prepared {
     private Rows returned(
             WritePlan now, Collection<String> written, ReadPoint point, List<@Nullable Object> arguments, String tag) {
         List<@Nullable Object[]> all = new ArrayList<>();
-        KeyLookup plain = KeyLookup.ofItems(now.returning(), session.tables());
-        if (plain != null) {
-            written.forEach(row -> all.add(plain.select(row.getBytes(StandardCharsets.UTF_8))));
-            return new Rows.Listed(plain.columns(), all.iterator(), tag);
-        }
+
         try (Rows rows = new PreparedQuery(session, now.returning(), new ArrayList<>(types), true)
-                .run(arguments, named -> session.context(point)
-                        .replacing(Scannable.of(now.rules().descriptor(), written)))) {
+                .run(arguments, planned -> session.context(point)
+                        .replacing(
+                                now.rules().descriptor(),
+                                Overlay.replacing(now.rules().descriptor(), written)))) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 all.add(row);
             }

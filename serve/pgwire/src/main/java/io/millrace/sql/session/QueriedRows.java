@@ -1,28 +1,32 @@
 package io.millrace.sql.session;
 
+import io.millrace.optimizer.logical.Lists;
 import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.planner.postgres.value.Type;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.sql.duck.Arguments;
+import io.millrace.sql.duck.QueryContext;
 import io.millrace.sql.edit.Operands;
 import io.millrace.sql.edit.PlainQuery;
 import io.millrace.sql.edit.WritePlan;
 import io.millrace.sql.edit.WriteRows;
+import io.millrace.sql.exec.ReadPlan;
+import io.millrace.sql.exec.ScanSelections;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Has DuckDB compute a write. Like a query, it is bound as a view would be where that is possible, and otherwise runs as DuckDB reads its text. */
+/** Computes a write as a {@linkplain PreparedQuery query}, with the same dialect, cached plans and access paths. */
 record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands operands) implements WriteRows {
     /** Fills in the types of the parameters that the binder can tell. */
     static void inferTypes(Session session, WritePlan plan, List<@Nullable SqlType> known) {
@@ -30,7 +34,7 @@ record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands op
         for (PlainQuery query : Stream.concat(
                         Stream.of(PlainQuery.of(plan)), PlainQuery.ofConflicts(plan, List.of()).stream())
                 .toList()) {
-            PlannedRead planned = describe(session, query, known);
+            ReadPlan planned = describe(session, query, known);
             if (planned == null) {
                 continue;
             }
@@ -54,10 +58,10 @@ record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands op
     }
 
     /** Null if it is left to DuckDB. */
-    private static @Nullable PlannedRead describe(Session session, PlainQuery query, List<@Nullable SqlType> known) {
+    private static @Nullable ReadPlan describe(Session session, PlainQuery query, List<@Nullable SqlType> known) {
         QueryPlanner planner = new QueryPlanner(session, query.tokens(), known);
         try {
-            return planner.applies() ? planner.plan(Collections.nCopies(known.size(), null)) : null;
+            return planner.applies() ? planner.describe() : null;
         } catch (SqlFailure refused) {
             return null;
         }
@@ -73,30 +77,35 @@ record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands op
         return compute(
                 PlainQuery.of(plan),
                 false,
-                () -> run(
+                selections -> run(
                         plan.query(),
+                        selections,
                         operands.parameters().types(),
                         operands.parameters().values()));
     }
 
-    private Rows compute(PlainQuery query, boolean isOfConflicts, Supplier<Rows> asText) {
+    private Rows compute(PlainQuery query, boolean isOfConflicts, Function<ScanSelections, Rows> asText) {
         Operands.Parameters given = operands.parameters();
         PreparedQuery prepared = prepare(query);
         List<@Nullable String> texts = prepared.texts(given.values());
-        PlannedRead planned = prepared.planned(texts);
-        Optional<UnaryOperator<Rows>> assignment =
-                planned == null ? Optional.empty() : query.assignment(planned.types(), operands, session.functions());
+        QueryContext context = session.context(point);
+        QueryPlanner.Choice planned = prepared.bound(planner -> planner.choose(texts));
+        Optional<UnaryOperator<Rows>> assignment = planned == null
+                ? Optional.empty()
+                : query.assignment(Lists.map(planned.plan().bound().types(), Type::sql), operands, session.functions());
         if (planned != null && assignment.isPresent()) {
             return assignment
                     .get()
-                    .apply(planned.run(List.of(), planned.columns(ClientTypes.TEXT), session.context(point)));
+                    .apply(prepared.run(planned, texts, planned.plan().columnsFor(ClientTypes.TEXT), context));
         }
-        return prepared.checked(asText.get(), plan.expressions(isOfConflicts), texts);
+        return prepared.checked(
+                asText.apply(prepared.selections(texts, context)), plan.expressions(isOfConflicts), texts);
     }
 
     @Override
     public Rows updates(List<WriteRows.Conflict> conflicts) {
-        return compute(PlainQuery.ofConflicts(plan, conflicts).orElseThrow(), true, () -> updatesAsText(conflicts));
+        return compute(
+                PlainQuery.ofConflicts(plan, conflicts).orElseThrow(), true, selections -> updatesAsText(conflicts));
     }
 
     private Rows updatesAsText(List<WriteRows.Conflict> conflicts) {
@@ -108,10 +117,10 @@ record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands op
             values.add(value);
             return new Token(Token.Kind.PARAMETER, String.valueOf(values.size()), -1);
         });
-        return run(query, types, values);
+        return run(query, ScanSelections.NONE, types, values);
     }
 
-    private Rows run(List<Token> query, List<SqlType> types, List<@Nullable Object> values) {
-        return session.database().runStrictly(Arguments.bind(query, types, values), session.context(point));
+    private Rows run(List<Token> query, ScanSelections selections, List<SqlType> types, List<@Nullable Object> values) {
+        return session.database().runStrictly(Arguments.bind(query, types, values), selections, session.context(point));
     }
 }

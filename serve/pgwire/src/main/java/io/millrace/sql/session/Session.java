@@ -1,9 +1,8 @@
 package io.millrace.sql.session;
 
-import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTables;
-import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
@@ -11,11 +10,11 @@ import io.millrace.sql.duck.SessionCalls;
 import io.millrace.sql.edit.Editor;
 import io.millrace.sql.edit.RowLocks;
 import io.millrace.sql.edit.WriteSyntax;
+import io.millrace.sql.exec.PlanCache;
 import io.millrace.sql.table.Cancellation;
-import io.millrace.sql.table.IndexScan;
+import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Rows;
-import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.table.TableRights;
@@ -29,8 +28,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +74,8 @@ public final class Session implements AutoCloseable {
             "checkpoint",
             "use");
 
+    private static final AtomicLong OWN_REVISIONS = new AtomicLong();
+
     private final SqlTables tables;
     private final TableRights rights;
     private final DuckDatabase database;
@@ -96,6 +98,10 @@ public final class Session implements AutoCloseable {
     private boolean mayRollBack;
 
     private Runnable sendWarnings = () -> {};
+
+    // Of a transaction with repeatable reads; see planScope.
+    private long heldRevision;
+    private long ownRevision;
 
     /** Null until the present statement needs it. */
     private @Nullable ProjectRelations relations;
@@ -291,17 +297,14 @@ public final class Session implements AutoCloseable {
         } else if (WriteSyntax.matches(statement)) {
             return new PreparedWrite(this, writes(verb.equals("WITH") ? "a write" : verb), statement, declared);
         } else if (tokens.takeAny("select", "with", "values", "table", "from", "(", "explain")) {
-            return ConfigCalls.isIn(statement)
-                    ? new ConfigCalls(this, statement, declared)
-                    : new PreparedQuery(this, statement, declared, true);
+            return new PreparedQuery(this, statement, declared, true);
         } else if (tokens.take("subscribe")) {
             return new PreparedSubscription(this, statement, declared);
         } else if (editor != null && tokens.peek().isOneOf(Set.of("grant", "revoke"))) {
             return new PreparedGrant(this, editor, tokens);
         } else if (writes != null && !ddlText.isEmpty()) {
             return new PreparedDdl(this, writes, statement, ddlText);
-        } else if (editor != null && tokens.take("create", "index")) {
-            return new SkippedIndex(this, editor, tokens);
+
         } else if (editor != null && tokens.peek().isOneOf(WRITING)) {
             throw new SqlFailure(
                     SqlState.READ_ONLY,
@@ -397,14 +400,31 @@ public final class Session implements AutoCloseable {
     }
 
     private ReadPoint pointOfTransaction(List<Token> query) {
-        return tables.read(transaction.point(() -> tables.hold(query, settings().readsYourWrites())), query);
+        return tables.read(hold(() -> query), query);
     }
 
-    /** The JSON of the row that the session sees under a key; null if there is none. */
-    byte @Nullable [] row(TableMoment table, List<String> key) {
-        return writes != null
-                ? writes.pending().row(table, key)
-                : Optional.ofNullable(table.get(key)).map(StoredRow::json).orElse(null);
+    private HeldPoint hold(Supplier<List<Token>> firstQuery) {
+        return transaction.point(() -> {
+            heldRevision = tables.revision();
+            ownRevision = OWN_REVISIONS.decrementAndGet();
+            return tables.hold(firstQuery.get(), settings().readsYourWrites());
+        });
+    }
+
+    /** What the plans of a query depend on. A transaction whose tables are no longer the present ones has plans of its own. */
+    PlanCache.Scope planScope(List<Token> query) {
+        long revision = tables.revision();
+        if (transaction.keepsMoment()) {
+            var unused = hold(() -> withInputs(query));
+            revision = revision == heldRevision ? revision : ownRevision;
+        }
+        return new PlanCache.Scope(
+                revision, relations().definitions(), names.path(), settings().zone(), tables.clientTypes());
+    }
+
+    /** Whose reads {@code pg_stat_statements} counts. */
+    String statisticsUser() {
+        return Objects.requireNonNullElse(rights.now().user(), settings().user());
     }
 
     /** Null if views may read what is committed now. */
@@ -422,12 +442,9 @@ public final class Session implements AutoCloseable {
                         }));
     }
 
-    /** For a query that runs at this point, with a table narrowed by an index if one serves the query. */
-    QueryContext context(ReadPoint point, IndexScan scan) {
-        // An index would find the first rows of the whole table, and not the first that a policy allows.
-        UserRights user = rights.now();
-        boolean isFiltered = point.moments().values().stream().anyMatch(table -> user.hasPolicies(table.descriptor()));
-        return context(hasWritten() || isFiltered ? moments(point) : scan.narrow(moments(point)));
+    /** For a plan that reads only the tables of this point. */
+    QueryContext contextOfOnly(ReadPoint point) {
+        return context(point.moments());
     }
 
     /** For a query that runs at this point. */
@@ -455,7 +472,7 @@ public final class Session implements AutoCloseable {
     private QueryContext context(Map<String, TableMoment> moments) {
         return new QueryContext(
                 moments,
-                writes == null ? Scannable::of : writes.pending()::over,
+                writes == null ? Overlay.Provider.NONE : writes.pending()::over,
                 rights,
                 this::mayWrite,
                 settings().all(),

@@ -1,10 +1,10 @@
 package io.millrace.sql.session;
 
 import io.millrace.access.Role;
-import io.millrace.sql.duck.SessionCalls;
 import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.edit.Sequences;
+import io.millrace.sql.table.SessionCaller;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Statements;
@@ -17,6 +17,7 @@ import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The functions of sequences, advisory locks and other sessions, and what else an expression knows of its session. */
-final class SessionFunctions implements RowExpression.Environment, SessionCalls.Handler {
+final class SessionFunctions implements RowExpression.Environment, SessionCaller {
     private final Session session;
     private final Map<String, Long> currentValues = new HashMap<>();
     private String lastSequence = "";
@@ -78,15 +79,26 @@ final class SessionFunctions implements RowExpression.Environment, SessionCalls.
     }
 
     @Override
-    public @Nullable String call(String function, List<String> arguments) {
+    public @Nullable String call(String function, List<@Nullable String> given) {
+        List<String> arguments = given.stream().filter(Objects::nonNull).toList();
+        if (function.equals("set_config")) {
+            return configure(String.valueOf(given.get(0)), given.get(1), "true".equals(given.get(2)));
+        } else if (arguments.size() < given.size()) {
+            return null;
+        }
         Object result =
                 switch (function) {
+                    case "pg_stat_statements" ->
+                        JsonValues.write(session.database()
+                                .statistics()
+                                .rows(user -> isOperator.getAsBoolean() || user.equals(session.statisticsUser())));
+                    case "pg_stat_statements_reset" -> resetStatistics();
                     case "nextval" -> nextValue(changed(function, arguments.get(0)));
                     case "setval" ->
                         set(
                                 changed(function, arguments.get(0)),
                                 Long.parseLong(arguments.get(1)),
-                                TextValues.bool(arguments.get(2)));
+                                arguments.size() < 3 || TextValues.bool(arguments.get(2)));
                     case "currval" -> current(resolve(path(arguments.get(0))));
                     case "lastval" -> current(lastSequence);
                     case "pg_get_serial_sequence" ->
@@ -111,6 +123,24 @@ final class SessionFunctions implements RowExpression.Environment, SessionCalls.
                     default -> advisory(function, String.join(", ", arguments));
                 };
         return result == null ? null : result.toString();
+    }
+
+    /** @param value null for the default */
+    private String configure(String name, @Nullable String value, boolean isLocal) {
+        Transaction transaction = session.transaction();
+        if (isLocal && !transaction.isInBlock()) { // it would last until the end of this statement
+            return (value == null ? session.settings() : session.settings().with(name, value)).get(name);
+        }
+        transaction.set(name, value, isLocal);
+        return session.settings().get(name);
+    }
+
+    private String resetStatistics() {
+        if (!isOperator.getAsBoolean()) {
+            throw new SqlFailure(SqlState.NOT_ALLOWED, "pg_stat_statements_reset needs the role operate");
+        }
+        session.database().statistics().reset();
+        return "";
     }
 
     private static List<String> path(String text) {

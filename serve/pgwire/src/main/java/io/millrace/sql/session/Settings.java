@@ -3,6 +3,7 @@ package io.millrace.sql.session;
 import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
 import io.millrace.sql.copy.CopyOptions;
+import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.nio.charset.Charset;
@@ -25,6 +26,7 @@ public final class Settings {
     public static final String READ_YOUR_WRITES = "millrace.read_your_writes";
 
     static final String DUCKDB_DIALECT = "millrace.duckdb_dialect";
+    static final String DIRECT_READS = "millrace.direct_reads";
     static final String ON_CHANGE = "millrace.on_change";
     static final String REDEFINING = "millrace.redefining";
     static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
@@ -54,6 +56,7 @@ public final class Settings {
         know(READ_YOUR_WRITES, "off", Settings::onOrOff);
         know(ON_CHANGE, "wait", matching("wait|keep-state|rebuild"));
         know(REDEFINING, "", value -> value);
+        know(DIRECT_READS, "on", Settings::onOrOff);
         know(DUCKDB_DIALECT, "on", Settings::onOrOff);
         // As in PostgreSQL without synchronous standbys, the other levels mean the same as "on".
         know(
@@ -129,6 +132,11 @@ public final class Settings {
         KNOWN.forEach((name, known) -> values.put(name, known.initial()));
         values.put("session_authorization", user);
         return new Settings(values);
+    }
+
+    /** With the defaults of a project, if one runs. */
+    public Settings in(@Nullable ProjectEdits project) {
+        return with(DUCKDB_DIALECT, project != null && project.hasStrictDialect() ? "off" : "on");
     }
 
     /** The same on a server that takes writes. */

@@ -52,7 +52,7 @@ public final class JsonFields {
     }
 
     /** The elements of a JSON array, in the same form. */
-    static List<byte @Nullable []> elements(byte[] array) {
+    public static List<byte @Nullable []> elements(byte[] array) {
         if (array.length == 0 || array[0] != '[') {
             throw new IllegalArgumentException("not an array");
         }

@@ -1,6 +1,7 @@
 package io.millrace.sql.table;
 
 import io.millrace.sql.type.ResultColumn;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -21,6 +22,11 @@ public interface Rows extends AutoCloseable {
     /** Whether {@link #next} would wait for a table to change, so that the client should get what there is first. */
     default boolean wouldWait() {
         return false;
+    }
+
+    /** How many stored rows it has read, once it has ended. */
+    default long examined() {
+        return 0;
     }
 
     /** What a client is told when it has had so many rows. */
@@ -48,6 +54,11 @@ public interface Rows extends AutoCloseable {
                     }
 
                     @Override
+                    public long examined() {
+                        return rows.examined();
+                    }
+
+                    @Override
                     public void close() {
                         rows.close();
                     }
@@ -56,6 +67,12 @@ public interface Rows extends AutoCloseable {
 
     static Rows of(List<ResultColumn> columns, List<@Nullable Object[]> rows) {
         return new Listed(columns, rows.iterator(), null);
+    }
+
+    static Rows ofLines(List<ResultColumn> columns, List<String> lines) {
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        lines.forEach(line -> rows.add(new @Nullable Object[] {line}));
+        return of(columns, rows);
     }
 
     /** Rows that are all computed when the first is asked for. */

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,15 @@ public final class SqlTables {
         return served.moment(served.all());
     }
 
+    public Optional<TableMoment> present(String name) {
+        return served.find(name).map(ServedTable::moment);
+    }
+
+    /** See {@link ServedTables#revision}. */
+    public long revision() {
+        return served.revision();
+    }
+
     /** The moments of a point, and the other tables as they are now: the catalog lists them too. */
     public Map<String, TableMoment> withOthers(ReadPoint point) {
         Map<String, TableMoment> all = served.moment(served.all());
@@ -113,14 +123,18 @@ public final class SqlTables {
     }
 
     private List<ServedTable> named(List<Token> statement) {
-        return served.all().stream()
-                .filter(table -> isNamed(table.descriptor().name(), statement))
-                .toList();
+        List<ServedTable> tables = served.all();
+        tables.removeIf(table -> !isNamed(table.descriptor().name(), statement));
+        return tables;
     }
 
     public static boolean isNamed(String table, List<Token> statement) {
-        return statement.stream()
-                .anyMatch(token -> token.isName() && token.text().equalsIgnoreCase(table));
+        for (Token token : statement) {
+            if (token.text().equalsIgnoreCase(table) && token.isName()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public Stream<TableDescriptor> descriptors() {

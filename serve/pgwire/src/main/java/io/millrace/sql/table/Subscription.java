@@ -12,6 +12,7 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.Iterator;
@@ -31,6 +32,7 @@ public final class Subscription implements Rows {
     private static final long MAX_WAITING_BYTES = 64 << 20;
     private static final int CHANGE_OVERHEAD_BYTES = 100;
     private static final long CHECK_MILLIS = 100;
+    private static final Duration COMMIT_CHECK = Duration.ofMillis(5);
 
     private final SubscribeSyntax request;
     private final ServedTable served;
@@ -172,6 +174,7 @@ public final class Subscription implements Rows {
             if (next == null) {
                 break;
             }
+            awaitCommit(next.change());
             waitingBytes.addAndGet(-bytes(next.change()));
             TableChange change = filter.apply(next.change());
             if (change != null) {
@@ -184,6 +187,18 @@ public final class Subscription implements Rows {
             }
         }
         return ahead != null;
+    }
+
+    /** A change waits for its commit to end, unless too many could pile up meanwhile. */
+    private void awaitCommit(TableChange change) {
+        while (waitingBytes.get() < MAX_WAITING_BYTES / 4
+                && !Thread.currentThread().isInterrupted()) {
+            if (served.awaitCommitted(change, COMMIT_CHECK)) {
+                return;
+            }
+            check();
+        }
+        served.reveal(change);
     }
 
     private @Nullable Waiting poll(long waitMillis) {

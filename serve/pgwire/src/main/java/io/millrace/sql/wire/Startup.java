@@ -4,6 +4,7 @@ import io.millrace.access.Access;
 import io.millrace.access.LocalToken;
 import io.millrace.access.ScramLogin;
 import io.millrace.access.User;
+import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -138,14 +139,15 @@ final class Startup {
     }
 
     /** There is one database, whatever name is asked for. */
-    Settings settings(boolean isWritable) {
+    Settings settings(@Nullable ProjectEdits project) {
         Map<String, String> asked = new LinkedHashMap<>(parameters);
         asked.keySet().removeAll(Set.of("user", "database", "options"));
         OPTION.matcher(parameters.getOrDefault("options", ""))
                 .results()
                 .forEach(option -> asked.put(
                         option.group(1).replace('-', '_'), option.group(2).replaceAll("\\\\(.)", "$1")));
-        Settings settings = isWritable ? Settings.of(userName()).writable() : Settings.of(userName());
+        Settings settings =
+                project != null ? Settings.of(userName()).in(project).writable() : Settings.of(userName());
         for (Map.Entry<String, String> setting : asked.entrySet()) {
             settings = settings.with(setting.getKey(), setting.getValue());
         }

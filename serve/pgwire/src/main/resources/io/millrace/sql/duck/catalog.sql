@@ -20,6 +20,8 @@ CREATE TABLE served_tables (table_id INT, project_name TEXT, served_schema_id IN
   column_count SMALLINT, key_numbers SMALLINT[]);
 CREATE TABLE served_columns (table_id INT, column_number SMALLINT, column_name TEXT, type_id INT, modifier INT, column_bytes SMALLINT,
   is_required BOOL, key_position SMALLINT);
+-- The number of an expression is 0, and the option of a descending term 3.
+CREATE TABLE served_indexes (secondary_id INT, table_id INT, secondary_name TEXT, term_numbers SMALLINT[], term_options SMALLINT[], term_texts TEXT[]);
 
 -- What the session may do with each served table, and the size of those that it may read. SessionValues provides the variable.
 CREATE VIEW session_tables AS
@@ -40,7 +42,7 @@ SELECT 1 AS oid, 'millrace' AS datname, 10 AS datdba, 6 AS encoding, 'c' AS datl
 
 CREATE VIEW pg_roles_rows AS SELECT 10 AS oid, 'millrace' AS rolname, true AS rolinherit, -1 AS rolconnlimit;
 CREATE VIEW pg_user_rows AS SELECT 'millrace' AS usename, 10 AS usesysid;
-CREATE VIEW pg_am_rows AS SELECT * FROM (VALUES (2, 'heap', 't'), (405, 'hash', 'i')) AS a(oid, amname, amtype);
+CREATE VIEW pg_am_rows AS SELECT * FROM (VALUES (2, 'heap', 't'), (403, 'btree', 'i'), (405, 'hash', 'i')) AS a(oid, amname, amtype);
 CREATE VIEW pg_tablespace_rows AS SELECT 1663 AS oid, 'pg_default' AS spcname, 10 AS spcowner;
 
 -- Text sorts by code point. postgres_fdw imports this collation with the columns, and so agrees on the order of what it pushes down.
@@ -71,10 +73,12 @@ SELECT *, served_schema_id AS relnamespace, 10 AS relowner, -1 AS reltuples, 'p'
 FROM (
   SELECT table_id AS oid, served_name AS relname, if(served_kind IN ('r', 'm'), 2, 0) AS relam,
     if(served_kind = 'm' AND (getvariable('session')::JSON ->> 'asksForViews') IS DISTINCT FROM 'true', 'r', served_kind) AS relkind,
-    column_count AS relnatts, key_numbers <> [] AS relhasindex, served_schema_id, served_schema
+    column_count AS relnatts, key_numbers <> [] OR table_id IN (SELECT i.table_id FROM served_indexes i) AS relhasindex, served_schema_id, served_schema
   FROM served_tables
   UNION ALL SELECT table_id + 1, served_name || '_pkey', 405, 'i', len(key_numbers), false, served_schema_id, served_schema
-  FROM served_tables WHERE key_numbers <> []);
+  FROM served_tables WHERE key_numbers <> []
+  UNION ALL SELECT secondary_id, secondary_name, 403, 'i', len(term_numbers), false, served_schema_id, served_schema
+  FROM served_indexes JOIN served_tables USING (table_id));
 
 CREATE VIEW pg_attribute_rows AS
 SELECT attrelid, attnum, column_name AS attname, type_id AS atttypid, modifier AS atttypmod, column_bytes AS attlen,
@@ -88,7 +92,8 @@ CREATE VIEW pg_index_rows AS
 SELECT table_id + 1 AS indexrelid, table_id AS indrelid, len(key_numbers) AS indnatts, len(key_numbers) AS indnkeyatts,
   key_numbers AS indkey, [0 FOR k IN key_numbers] AS indoption, true AS indisunique, true AS indisprimary, true AS indisvalid,
   true AS indimmediate, true AS indisready, true AS indislive
-FROM served_tables WHERE key_numbers <> [];
+FROM served_tables WHERE key_numbers <> []
+UNION ALL SELECT secondary_id, table_id, len(term_numbers), len(term_numbers), term_numbers, term_options, false, false, true, true, true, true FROM served_indexes;
 
 CREATE VIEW pg_constraint_rows AS
 SELECT table_id + 2 AS oid, served_name || '_pkey' AS conname, served_schema_id AS connamespace, 'p' AS contype, table_id AS conrelid,
@@ -97,7 +102,7 @@ SELECT table_id + 2 AS oid, served_name || '_pkey' AS conname, served_schema_id 
 FROM served_tables WHERE key_numbers <> [];
 
 CREATE VIEW pg_tables_rows AS
-SELECT served_schema AS schemaname, served_name AS tablename, 'millrace' AS tableowner, key_numbers <> [] AS hasindexes FROM served_tables
+SELECT served_schema AS schemaname, served_name AS tablename, 'millrace' AS tableowner, key_numbers <> [] OR table_id IN (SELECT i.table_id FROM served_indexes i) AS hasindexes FROM served_tables
 WHERE served_kind IN ('r', 'm');
 
 CREATE VIEW session_views AS
@@ -105,7 +110,7 @@ SELECT table_id, served_schema, served_name, served_kind, key_numbers, value ->>
 FROM served_tables LEFT JOIN json_each(getvariable('session')::JSON, '$.queries') ON key = project_name WHERE served_kind IN ('m', 'v');
 
 CREATE VIEW pg_matviews_rows AS
-SELECT served_schema AS schemaname, served_name AS matviewname, 'millrace' AS matviewowner, key_numbers <> [] AS hasindexes, true AS ispopulated,
+SELECT served_schema AS schemaname, served_name AS matviewname, 'millrace' AS matviewowner, key_numbers <> [] OR table_id IN (SELECT i.table_id FROM served_indexes i) AS hasindexes, true AS ispopulated,
   view_query AS definition
 FROM session_views WHERE served_kind = 'm';
 

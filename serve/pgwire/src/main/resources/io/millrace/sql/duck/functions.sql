@@ -19,9 +19,6 @@ CREATE MACRO pg_client_encoding() AS 'UTF8';
 CREATE MACRO pg_is_in_recovery() AS false;
 CREATE MACRO pg_get_keywords() AS TABLE SELECT keyword_name AS word FROM duckdb_keywords();
 
--- ConfigCalls applies it, and gives the client the new value.
-CREATE MACRO requested_config(setting, wanted, is_local) AS to_json([setting::TEXT, wanted::TEXT, is_local::BOOL::TEXT])::TEXT;
-
 CREATE MACRO quote_ident(given) AS
   CASE WHEN given ~ '^[a-z_][a-z0-9_]*$' AND NOT list_contains((SELECT list(keyword_name) FROM millrace_catalog.reserved_words), given::TEXT)
     THEN given::TEXT ELSE '"' || replace(given, '"', '""') || '"' END;
@@ -71,13 +68,19 @@ SELECT table_id, served_schema, served_name, list(quote_ident(column_name) ORDER
 FROM served_tables JOIN served_columns USING (table_id) WHERE key_position > 0 GROUP BY ALL;
 CREATE MACRO pg_get_constraintdef(id, pretty := false) AS
   (SELECT 'PRIMARY KEY (' || array_to_string(key_names, ', ') || ')' FROM millrace_catalog.served_keys WHERE table_id + 2 = id);
+CREATE VIEW served_index_texts AS
+SELECT *, format('CREATE INDEX {} ON {}.{} USING btree ({})', quote_ident(secondary_name), quote_ident(served_schema), quote_ident(served_name),
+  array_to_string([term || if(term_options[n] = 0, '', ' DESC') FOR term, n IN term_texts], ', ')) AS secondary_sql
+FROM served_indexes JOIN served_tables USING (table_id);
 CREATE MACRO pg_get_indexdef(id, place := 0, pretty := false) AS (
   SELECT CASE WHEN place > 0 THEN key_names[place] ELSE format('CREATE UNIQUE INDEX {} ON {}.{} USING hash ({})',
     quote_ident(served_name || '_pkey'), quote_ident(served_schema), quote_ident(served_name), array_to_string(key_names, ', ')) END
-  FROM millrace_catalog.served_keys WHERE table_id + 1 = id);
+  FROM millrace_catalog.served_keys WHERE table_id + 1 = id
+  UNION ALL SELECT CASE WHEN place > 0 THEN term_texts[place] ELSE secondary_sql END FROM millrace_catalog.served_index_texts WHERE secondary_id = id);
 CREATE VIEW pg_indexes_rows AS
 SELECT served_schema AS schemaname, tablename, tablename || '_pkey' AS indexname, pg_get_indexdef(index_id) AS indexdef
-FROM (SELECT served_schema, served_name AS tablename, table_id + 1 AS index_id FROM served_keys);
+FROM (SELECT served_schema, served_name AS tablename, table_id + 1 AS index_id FROM served_keys)
+UNION ALL SELECT served_schema, served_name, secondary_name, secondary_sql FROM served_index_texts;
 
 CREATE MACRO pg_get_viewdef(id, pretty := false) AS
   (SELECT map(list(table_id::UINTEGER), list(view_query)) FROM millrace_catalog.session_views)[regclass_id(id)];

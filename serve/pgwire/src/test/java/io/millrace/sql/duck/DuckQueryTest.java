@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.Shop;
+import io.millrace.sql.exec.ScanSelections;
 import io.millrace.sql.table.Cancellation;
+import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.ProjectRelations;
-import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.Statements;
 import java.sql.PreparedStatement;
@@ -21,16 +22,16 @@ import org.junit.jupiter.api.Test;
 /** An interrupted query reports why it was interrupted. */
 class DuckQueryTest {
     private final ServedTables tables = Shop.tables();
-    private final DuckDatabase database = new DuckDatabase(tables, 256 << 20, new Pace(tables));
+    private final DuckDatabase database = new DuckDatabase(tables, 256 << 20);
     private final Cancellation cancellation = new Cancellation(() -> {});
     private final DuckQuery query = new DuckQuery(
             database,
             Statements.of("SELECT count(*) FROM range(1000000) a, range(1000000) b WHERE a.range + b.range = 7")
                     .get(0),
-            null,
+            PlannedRun.ofText(ScanSelections.NONE),
             new QueryContext(
                     Map.of(),
-                    Scannable::of,
+                    Overlay.Provider.NONE,
                     TableRights.ALL,
                     table -> false,
                     Map.of(),
@@ -40,8 +41,7 @@ class DuckQueryTest {
                     warning -> {},
                     Instant.EPOCH,
                     null,
-                    ProjectRelations.NONE),
-            () -> {});
+                    ProjectRelations.NONE));
 
     @AfterEach
     void close() {

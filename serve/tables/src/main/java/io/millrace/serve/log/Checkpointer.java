@@ -157,9 +157,7 @@ final class Checkpointer implements AutoCloseable {
     private void beginCheckpoints() {
         tables.values().removeIf(kept -> kept.source.table().hasEnded());
         for (Kept kept : tables.values()) {
-            attempt(
-                    kept,
-                    () -> kept.folder.deleteUnused(kept.source.table().moment().columns()));
+            attempt(kept, () -> kept.folder.deleteUnused(kept.source.table().storedRows()));
             if (directory != null && !kept.isSaveDue) {
                 beginCheckpoint(kept);
             }
@@ -200,9 +198,10 @@ final class Checkpointer implements AutoCloseable {
             return;
         }
         if (directory != null && table.descriptor().appendOnly()) {
-            kept.folder.spill(table.moment().columns());
+            kept.folder.spill(table.storedRows());
         }
         if (!isClosed) {
+            table.indexes().maintain(table.storedRows(), kept.folder);
             table.memory().maintain();
         }
         if (isClosed || (kept.isSaveDue && kept.catchingUp.isDone())) {

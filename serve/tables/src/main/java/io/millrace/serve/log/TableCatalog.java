@@ -18,9 +18,11 @@ import io.millrace.serve.table.TableDescriptor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -37,13 +39,15 @@ import org.slf4j.LoggerFactory;
  * {"topic": "millrace.served.revenue", "columns": [{"name": "country", "type": "STRING"}, …], "primaryKey": ["country"], "alert": false}
  * </pre>
  *
- * A table with indexes also has {@code "indexes"}, written as its option is. One with row-level security has
+ * A table with indexes also has {@code "indexes"}, written as its option is, and {@code "createdIndexes"}, an array of {@link ServedIndex}.
+ * One with row-level security has
  * {@code "policies"}, an array of {@link RowPolicy}.
  */
 public final class TableCatalog {
     public static final String TOPIC = InternalTopics.TABLES;
 
     private static final String POLICIES = "policies";
+    private static final String CREATED_INDEXES = "createdIndexes";
     private static final Logger LOG = LoggerFactory.getLogger(TableCatalog.class);
 
     private final TopicFollower follower;
@@ -57,6 +61,11 @@ public final class TableCatalog {
     }
 
     public static ProducerRecord<String, String> entry(TableDescriptor table, @Nullable List<RowPolicy> policies) {
+        return entry(table, policies, List.of());
+    }
+
+    public static ProducerRecord<String, String> entry(
+            TableDescriptor table, @Nullable List<RowPolicy> policies, List<ServedIndex> created) {
         ObjectNode value = Json.mapper().createObjectNode().put("topic", table.topic());
         ArrayNode columns = value.putArray("columns");
         table.storedColumns()
@@ -65,6 +74,9 @@ public final class TableCatalog {
         table.primaryKey().forEach(value.putArray("primaryKey")::add);
         if (policies != null) {
             value.set(POLICIES, Json.mapper().valueToTree(policies));
+        }
+        if (!created.isEmpty()) {
+            value.set(CREATED_INDEXES, Json.mapper().valueToTree(created));
         }
         if (!table.indexes().isEmpty()) {
             value.put(ServedIndex.OPTION, ServedIndex.option(table.indexes()));
@@ -114,10 +126,21 @@ public final class TableCatalog {
                 TableDescriptor table = descriptor(name, entry);
                 tables.setPolicies(tables.policies().with(table, policies(name, entry)));
                 serve(table);
+                List<ServedIndex> created = createdIndexes(entry);
+                Map<String, List<ServedIndex>> all = new HashMap<>(tables.createdIndexes());
+                if (!created.equals(Objects.requireNonNullElse(all.put(name, created), List.of()))) {
+                    tables.setCreatedIndexes(all);
+                }
             } catch (IOException | IllegalArgumentException | MillraceException e) {
                 LOG.warn("Table '{}' is not served as topic {} describes it: {}", name, TOPIC, e.getMessage());
             }
         });
+    }
+
+    static List<ServedIndex> createdIndexes(JsonNode entry) throws IOException {
+        return entry.has(CREATED_INDEXES)
+                ? List.of(Json.mapper().treeToValue(entry.get(CREATED_INDEXES), ServedIndex[].class))
+                : List.of();
     }
 
     /** Policies that this release cannot read leave the table to operators. */

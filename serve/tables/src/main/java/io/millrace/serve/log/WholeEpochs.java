@@ -5,7 +5,6 @@ import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import io.millrace.kafka.ServedFormat.TopicCount;
 import io.millrace.serve.store.TableFolder;
-import io.millrace.serve.table.ColumnChanges;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableCommit;
 import io.millrace.serve.table.TableMoment;
@@ -13,11 +12,11 @@ import io.millrace.serve.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A request for the table at certain offsets is a barrier: records beyond it wait until those below it have been applied.
  */
 final class WholeEpochs {
-    /** Tables spill within a larger commit, although their readers wait meanwhile. */
-    private static final long MAX_UNSPILLED_BYTES = Runtime.getRuntime().maxMemory() / 128;
 
     private final Function<Collection<String>, CompletableFuture<Void>> readToEnd;
     private final Executor later;
@@ -72,12 +70,20 @@ final class WholeEpochs {
 
         boolean isLoading = true;
 
+        /** While a commit is applied outside the monitor, the table as the offsets above describe it. */
+        @Nullable
+        TableMoment beforeCommit;
+
         Followed(ServedTable table) {
             this.table = table;
         }
 
         boolean hasPassed(String writer, long epoch) {
             return epoch <= passed.getOrDefault(writer, -1L);
+        }
+
+        boolean hasCommitted(TableRecord record) {
+            return record.offset() < committed.getOrDefault(record.partition(), 0L);
         }
 
         boolean isBlocked(int partition, long offset) {
@@ -107,7 +113,7 @@ final class WholeEpochs {
                     return false;
                 }
             }
-            return !isLoading;
+            return !isLoading && beforeCommit == null;
         }
 
         boolean hasExceeded(Barrier barrier) {
@@ -302,7 +308,7 @@ final class WholeEpochs {
         }
         followed.barriers.removeAll(due);
         barriers -= due.size();
-        TableMoment moment = followed.table.moment();
+        TableMoment moment = Objects.requireNonNullElseGet(followed.beforeCommit, followed.table::moment);
         for (Barrier barrier : due) {
             if (hasExceeded) {
                 barrier.moment()
@@ -336,7 +342,16 @@ final class WholeEpochs {
 
     synchronized void accept(ServedTable table, TableRecord record, @Nullable EpochHeader mark) {
         Followed followed = followed(table);
-        if (followed == null || record.offset() < followed.committed.getOrDefault(record.partition(), 0L)) {
+        // The record may be one of the commit that is being applied.
+        while (followed != null && followed.beforeCommit != null && !followed.hasCommitted(record)) {
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                throw new InterruptException(e);
+            }
+            followed = followed(table);
+        }
+        if (followed == null || followed.hasCommitted(record)) {
             return;
         }
         followed.read.put(record.partition(), record.offset() + 1);
@@ -346,57 +361,54 @@ final class WholeEpochs {
         }
     }
 
-    /** Applies a commit at one moment, if its tables have all records before it and none of its own; whether it did. */
-    synchronized boolean applyIfNext(TableCommit commit) {
-        List<Followed> tables = new ArrayList<>();
-        for (TableCommit.Topic topic : commit.topics()) {
-            Followed followed = byTopic.get(topic.name());
-            if (followed != null && !followed.isAt(topic.starts())) {
-                return false;
-            } else if (followed != null) {
-                tables.add(followed);
+    /** Applies a commit at one moment, if its tables have all records before it and none of its own; whether it did. Commits to other tables proceed meanwhile. */
+    boolean applyIfNext(TableCommit commit) {
+        Map<String, Followed> tables = claim(commit);
+        if (tables == null) {
+            return false;
+        }
+        Map<String, Map<Integer, Long>> ends = new HashMap<>();
+        try {
+            if (!tables.isEmpty()) {
+                Map<String, ServedTable> served = new HashMap<>();
+                tables.forEach((topic, followed) -> served.put(topic, followed.table));
+                commit.applyTo(served, ends);
             }
-        }
-        EpochHeader mark = commit.header();
-        if (!tables.isEmpty()) {
-            tables.get(0).table.atOnce(() -> {
-                long bytes = 0;
-                for (TableCommit.Part part : commit.parts()) {
-                    apply(part, bytes > MAX_UNSPILLED_BYTES);
-                    bytes += part.changes().rows().sizeBytes();
-                }
-                tables.forEach(followed -> followed.table.setEpoch(mark.epoch()));
-            });
-        }
-        commit.topics().forEach(topic -> newestByTopic.put(topic.name(), mark));
-        for (Followed followed : tables) {
-            followed.passed.merge(mark.writer(), mark.epoch(), Math::max);
-            boolean unused = passBarriers(followed);
+        } finally {
+            finish(commit, tables, ends);
         }
         return true;
     }
 
-    private void apply(TableCommit.Part part, boolean spills) {
-        Followed followed = byTopic.get(part.topic());
-        if (followed == null) {
-            return;
-        }
-        ColumnChanges changes = part.changes();
-        if (spills) {
-            followed.table.memory().makeRoom();
-        }
-        followed.table.apply(changes);
-        int[] partitions = changes.partitions();
-        Set<Integer> ended = new HashSet<>();
-        for (int row = changes.rows().size() - 1; row >= 0 && (partitions != null || ended.isEmpty()); row--) {
-            int partition = partitions == null ? 0 : partitions[row];
-            if (ended.add(partition)) {
-                long end = changes.offsets()[row] + 1;
-                followed.read.put(partition, end);
-                followed.applied.put(partition, end);
-                followed.committed.put(partition, end);
+    /** The tables of a commit by topic; null unless it is their next. */
+    private synchronized @Nullable Map<String, Followed> claim(TableCommit commit) {
+        Map<String, Followed> tables = new HashMap<>();
+        for (TableCommit.Topic topic : commit.topics()) {
+            Followed followed = byTopic.get(topic.name());
+            if (followed != null && !followed.isAt(topic.starts())) {
+                return null;
+            } else if (followed != null) {
+                tables.put(topic.name(), followed);
             }
         }
+        tables.values().forEach(followed -> followed.beforeCommit = followed.table.moment());
+        return tables;
+    }
+
+    private synchronized void finish(
+            TableCommit commit, Map<String, Followed> tables, Map<String, Map<Integer, Long>> ends) {
+        EpochHeader mark = commit.header();
+        notifyAll();
+        tables.forEach((topic, followed) -> {
+            Map<Integer, Long> reached = ends.getOrDefault(topic, Map.of());
+            followed.beforeCommit = null;
+            followed.read.putAll(reached);
+            followed.applied.putAll(reached);
+            followed.committed.putAll(reached);
+            followed.passed.merge(mark.writer(), mark.epoch(), Math::max);
+        });
+        commit.topics().forEach(topic -> newestByTopic.put(topic.name(), mark));
+        tables.values().forEach(this::passBarriers);
     }
 
     /** Where the commits end that a table has applied in memory; 0 if there are none. */
@@ -491,7 +503,7 @@ final class WholeEpochs {
             if (open.isEmpty()) {
                 openByWriter.remove(writer);
             }
-            first.parts.keySet().iterator().next().table.atOnce(() -> apply(first));
+            apply(first);
             first.applied.complete(null);
         }
     }
@@ -525,12 +537,14 @@ final class WholeEpochs {
             newestByTopic.put(count.topic(), mark);
             Optional.ofNullable(byTopic.get(count.topic())).ifPresent(tables::add);
         }
-        for (Followed followed : tables) {
-            followed.passed.merge(mark.writer(), mark.epoch(), Math::max);
-            followed.table.setEpoch(mark.epoch());
-        }
-        transaction.parts.forEach((followed, part) ->
-                part.lastOffsets.forEach((partition, last) -> applyUpTo(followed, partition, last)));
+        ServedTable.commit(tables.stream().map(followed -> followed.table).toList(), () -> {
+            for (Followed followed : tables) {
+                followed.passed.merge(mark.writer(), mark.epoch(), Math::max);
+                followed.table.setEpoch(mark.epoch());
+            }
+            transaction.parts.forEach((followed, part) ->
+                    part.lastOffsets.forEach((partition, last) -> applyUpTo(followed, partition, last)));
+        });
     }
 
     /** Applies the records up to an offset, and those behind them that wait for nothing else. */

@@ -154,7 +154,7 @@ public final class ColumnVector {
     }
 
     /** Compares two rows in the order of a term. */
-    int compareRows(int left, int right, ValueType type, SortKey term) {
+    int compareRows(int left, int right, SortKey term) {
         if (isNull(left) || isNull(right)) {
             return term.order(isNull(left), isNull(right), 0);
         }
@@ -164,20 +164,28 @@ public final class ColumnVector {
                 hasBytes
                         ? Arrays.compareUnsigned(
                                 data, start(left), (int) number(left), data, start(right), (int) number(right))
-                        : type.compareNumbers(number(left), number(right)));
+                        : term.attribute().type().compareNumbers(number(left), number(right)));
     }
 
-    /** Compares a row with a cell in the order of a term. */
-    int compare(int row, @Nullable Object cell, ValueType type, SortKey term) {
-        if (cell == null || isNull(row)) {
-            return term.order(isNull(row), cell == null, 0);
+    int size() {
+        return size;
+    }
+
+    /** A domain with at least its cells. An invalid value counts as any, so that a filter meets it. */
+    Domain bounds(Attribute column) {
+        SortKey ascending = new SortKey(column, false);
+        int least = -1;
+        int greatest = -1;
+        for (int row = 0; row < size; row++) {
+            if (isInvalid(row)) {
+                return Domain.all(column.type());
+            } else if (!isNull(row)) {
+                least = least < 0 || compareRows(row, least, ascending) < 0 ? row : least;
+                greatest = greatest < 0 || compareRows(row, greatest, ascending) > 0 ? row : greatest;
+            }
         }
-        return term.order(
-                false,
-                false,
-                cell instanceof byte[] other
-                        ? Arrays.compareUnsigned(data, start(row), (int) number(row), other, 0, other.length)
-                        : type.compareNumbers(number(row), (Long) cell));
+        return Domain.ofBounds(
+                column.type(), least < 0 ? null : cell(least), least < 0 ? null : cell(greatest), mayHaveNulls());
     }
 
     void add(@Nullable Object cell) {

@@ -1,28 +1,75 @@
 package io.millrace.serve.store;
 
-/** Adds the newest rows of an open segment to one of its secondary indexes. Rows that are equal in it stay in the order of their numbers. */
+import java.util.Arrays;
+
+/** Builds a {@link SegmentIndex}, and extends that of an open segment. Rows that are equal in it stay in the order of their numbers. For one thread at a time. */
 final class IndexWriter {
+    /** About one search in fifty for an absent value passes the filter. */
+    private static final int VALUES_PER_FILTER_WORD = 6;
+
     private final SortKey[] terms;
 
     /** By term. */
-    private final ValueType[] types;
-
     private final ColumnVector[] columns;
-    private final ColumnVector index;
 
-    IndexWriter(RowLayout layout, int index, ColumnVector[] vectors) {
-        this.terms = layout.indexes().get(index).toArray(new SortKey[0]);
-        this.types = new ValueType[terms.length];
+    private final ColumnVector index = ColumnVector.ofRowNumbers();
+
+    IndexWriter(Index definition) {
+        this.terms = definition.terms().toArray(new SortKey[0]);
         this.columns = new ColumnVector[terms.length];
+        Arrays.setAll(
+                columns, i -> ColumnVector.ofCells(terms[i].attribute().type().hasBytes(), 0));
+    }
+
+    /** @param segment has at least one row more than at the last call */
+    SegmentIndex extendTo(RowCodec codec, Segment segment) {
+        SegmentReader reader = SegmentReader.scanning(codec, segment);
+        ColumnVector[] vectors = new ColumnVector[SegmentIndex.FIRST_TERM + terms.length];
+        Arrays.fill(vectors, ColumnVector.ofCells(false, 0));
         for (int i = 0; i < terms.length; i++) {
-            types[i] = layout.types().get(terms[i].column());
-            columns[i] = vectors[terms[i].column()];
+            Attribute attribute = terms[i].attribute();
+            if (attribute.column() >= 0) {
+                columns[i] = reader.vector(attribute.column());
+                continue;
+            }
+            for (int row = columns[i].size(); row < segment.size(); row++) {
+                columns[i].add(attribute.of(reader.row(row)));
+            }
+            vectors[SegmentIndex.FIRST_TERM + i] = segment.isSealed() ? columns[i].packed() : columns[i].view();
         }
-        this.index = vectors[layout.indexVector(index)];
+        add(index.size(), segment.size());
+        vectors[SegmentIndex.ORDER] = index.view();
+        // Zero and negative zero are equal, but have different hashes.
+        if (segment.isSealed() && !terms[0].attribute().type().isFloatingPoint()) {
+            vectors[SegmentIndex.FILTER] = filter();
+        }
+        return new SegmentIndex(
+                segment,
+                new Segment(segment.id(), segment.size(), true, vectors, null),
+                vectors[SegmentIndex.FILTER].size(),
+                segment.isSealed() ? null : this);
+    }
+
+    private ColumnVector filter() {
+        long[] hashes = new long[index.size()];
+        int count = 0;
+        for (int position = 0; position < hashes.length; position++) {
+            long hash = SegmentIndex.hash(columns[0].cell((int) index.number(position)));
+            if (count == 0 || hash != hashes[count - 1]) {
+                hashes[count++] = hash;
+            }
+        }
+        long[] words = new long[1 + count / VALUES_PER_FILTER_WORD];
+        for (int i = 0; i < count; i++) {
+            words[SegmentIndex.filterWord(hashes[i], words.length)] |= SegmentIndex.filterBits(hashes[i]);
+        }
+        ColumnVector filter = ColumnVector.ofCells(false, 0);
+        filter.addNumbers(words, words.length);
+        return filter.packed();
     }
 
     /** The index has the rows before {@code from}. Its entries move once, however many rows are added. */
-    void add(int from, int to) {
+    private void add(int from, int to) {
         int[] rows = new int[to - from];
         for (int i = 0; i < rows.length; i++) {
             rows[i] = from + i;
@@ -73,7 +120,7 @@ final class IndexWriter {
     private int compare(int left, int right) {
         int order = 0;
         for (int i = 0; order == 0 && i < terms.length; i++) {
-            order = columns[i].compareRows(left, right, types[i], terms[i]);
+            order = columns[i].compareRows(left, right, terms[i]);
         }
         return order;
     }

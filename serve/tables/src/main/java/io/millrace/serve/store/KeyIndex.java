@@ -1,8 +1,15 @@
 package io.millrace.serve.store;
 
+import java.lang.invoke.VarHandle;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
-/** A hash table from key hashes to row locations, with linear probing. It holds no keys: the caller compares the rows. */
+/**
+ * A hash table from key hashes to row locations, with linear probing. It holds no keys: the caller compares the rows.
+ *
+ * <p>One thread changes it, and others may {@link #findOptimistically} meanwhile, as under a sequence lock.
+ */
 final class KeyIndex {
     private static final int MIN_CAPACITY = 16;
 
@@ -10,6 +17,7 @@ final class KeyIndex {
     private long[] entries = new long[MIN_CAPACITY];
 
     private int size;
+    private volatile Object version = new Object();
 
     @SuppressWarnings("UnusedVariable") // see consume
     private long prefetched;
@@ -21,6 +29,38 @@ final class KeyIndex {
             slot = nextSlot(hash, slot);
         }
         return slot < 0 ? -1 : location(slot);
+    }
+
+    Object version() {
+        return version;
+    }
+
+    /** To be called before the first change after {@link #version} was read. */
+    void beginChanges() {
+        version = new Object();
+        VarHandle.storeStoreFence();
+    }
+
+    /**
+     * The first row that a location with this hash gives. During a change, it may miss an entry or offer any location. So the caller has to check
+     * each row, and can trust a miss only if the index {@link #isStillAt} its version.
+     */
+    @Nullable
+    Row findOptimistically(int hash, IntFunction<@Nullable Row> rowAt) {
+        long[] table = entries;
+        for (int probe = 0; probe < table.length; probe++) {
+            long entry = table[(hash + probe) & (table.length - 1)];
+            Row row = entry != 0 && hash(entry) == hash ? rowAt.apply((int) entry - 1) : null;
+            if (entry == 0 || row != null) {
+                return row;
+            }
+        }
+        return null;
+    }
+
+    boolean isStillAt(Object earlier) {
+        VarHandle.acquireFence();
+        return version == earlier;
     }
 
     /** The first slot with this hash; -1 if there is none. A slot is valid until a key is added or removed. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * int magic, int version, int CRC32C of the rest (from version 3 on, XOR the version), then this record as JSON
  * </pre>
  *
- * @param layout the {@linkplain RowLayout#signature signature} of the table's columns, key and indexes
+ * @param layout the {@linkplain RowLayout#signature signature} of the table's columns and key
  * @param keyRuns the {@linkplain ColdKeys keys on disk}; null in version 1
  * @param coldEndId see {@link ColdKeys#endId}
  */
@@ -35,6 +35,7 @@ record Manifest(
      * @param id null in version 1, where it is the position in the list
      * @param length of the file; null if that has version 1
      * @param checksum the file's {@linkplain TableFile#salt salt}
+     * @param indexes those that are on disk; null in manifests of earlier releases
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Entry(
@@ -46,7 +47,11 @@ record Manifest(
             boolean sealed,
             byte[] deleted,
             long jsonBytes,
-            Map<Integer, Long> firstOffsets) {}
+            Map<Integer, Long> firstOffsets,
+            @Nullable List<IndexFile> indexes) {}
+
+    /** A {@link SegmentIndex}. */
+    record IndexFile(String signature, String file, long length, int checksum, int filterWords) {}
 
     /** A {@link KeyRun}. */
     @SuppressWarnings("ArrayRecordComponent") // never compared

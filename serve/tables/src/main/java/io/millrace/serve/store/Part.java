@@ -13,6 +13,10 @@ import java.util.Map;
  */
 record Part(Segment segment, BitSet deleted, int rows, long jsonBytes, Map<Integer, Long> firstOffsets) {
 
+    boolean has(int row) {
+        return row < segment.size() && !deleted.get(row);
+    }
+
     /** The first row at or after this one that is not deleted; -1 if there is none. */
     int nextRow(int from) {
         int row = deleted.nextClearBit(from);

@@ -58,7 +58,17 @@ public final class Row {
         return row;
     }
 
-    private @Nullable Object cell(int column) {
+    /** Whether the row's JSON has a value that does not fit the column's type. */
+    public boolean isInvalid(int column) {
+        return reader.isInvalid(column, row);
+    }
+
+    long sequence() {
+        return reader.number(Field.SEQUENCE, row);
+    }
+
+    /** See {@link ValueType}. Null for NULL, and for an {@linkplain #isInvalid invalid} value. */
+    public @Nullable Object cell(int column) {
         return reader.cell(column, row);
     }
 

@@ -9,6 +9,7 @@ import io.millrace.base.Json;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,8 @@ public final class RowCodec {
     private final ValueType[] types;
     private final int[] visible;
     private final int[] key;
+    private final Index keyIndex;
+    private final boolean hasOneKeySpelling;
     private final Map<String, Integer> columns = new HashMap<>();
 
     /** For each column {@code "name":}. */
@@ -39,6 +42,16 @@ public final class RowCodec {
         this.types = layout.types().toArray(new ValueType[0]);
         this.visible = IntStream.range(0, layout.visibleColumns()).toArray();
         this.key = layout.key().stream().mapToInt(Integer::intValue).toArray();
+        this.keyIndex = new Index(
+                "primary key",
+                layout.key().stream()
+                        .map(column -> new SortKey(layout.column(column), false))
+                        .toList());
+        this.hasOneKeySpelling = layout.key().stream()
+                .map(column -> layout.types().get(column).kind())
+                .allMatch(
+                        Set.of(ValueType.Kind.BOOLEAN, ValueType.Kind.INTEGER, ValueType.Kind.DATE, ValueType.Kind.TEXT)
+                                ::contains);
         this.labels = new byte[types.length][];
         for (int i = 0; i < types.length; i++) {
             columns.put(layout.names().get(i), i);
@@ -51,6 +64,16 @@ public final class RowCodec {
 
     public RowLayout layout() {
         return layout;
+    }
+
+    /** The primary key as an ordered index; without terms if there is none. */
+    public Index keyIndex() {
+        return keyIndex;
+    }
+
+    /** Whether all producers write equal keys with the same text. */
+    boolean hasOneKeySpelling() {
+        return hasOneKeySpelling;
     }
 
     /** {@link RowLayout#key} as an array, which must not be changed. */

@@ -4,14 +4,12 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * The vectors of a table's segments: its columns, then the {@linkplain Field fields} that every row has, then one for each index.
+ * The vectors of a table's segments: its columns, then the {@linkplain Field fields} that every row has.
  *
  * @param names the visible columns, then the hidden ones
  * @param key the columns of the primary key; none in an append-only table
- * @param indexes their terms; nulls come last in each
  */
-public record RowLayout(
-        List<String> names, List<ValueType> types, int visibleColumns, List<Integer> key, List<List<SortKey>> indexes) {
+public record RowLayout(List<String> names, List<ValueType> types, int visibleColumns, List<Integer> key) {
     private static final int FIELDS = Field.values().length;
 
     /** What is stored about a row besides its columns. */
@@ -37,12 +35,12 @@ public record RowLayout(
         return names.size() + field.ordinal();
     }
 
-    int indexVector(int index) {
-        return names.size() + FIELDS + index;
+    public Attribute column(int column) {
+        return Attribute.column(column, types.get(column));
     }
 
     int vectorCount() {
-        return indexVector(indexes.size());
+        return names.size() + FIELDS;
     }
 
     boolean hasBytes(int vector) {
@@ -60,12 +58,12 @@ public record RowLayout(
                     + type.scale());
         }
         parts.add("key" + key);
-        for (List<SortKey> index : indexes) {
-            parts.add("index"
-                    + index.stream()
-                            .map(term -> (term.descending() ? "-" : "+") + term.column())
-                            .toList());
-        }
+
         return parts.toString();
+    }
+
+    /** Whether it can read files with a signature. Earlier releases appended indexes to the signature and to the vectors. */
+    boolean reads(String stored) {
+        return stored.equals(signature()) || stored.startsWith(signature() + " index[");
     }
 }

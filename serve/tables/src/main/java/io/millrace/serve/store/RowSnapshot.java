@@ -5,6 +5,9 @@ import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a table at one moment, oldest first. It never changes. Reading may throw an {@link UnreadableRowsException}. */
@@ -12,16 +15,21 @@ public final class RowSnapshot implements Iterable<Row> {
     private final RowCodec codec;
     private final List<Part> parts;
     private final long size;
-    private final ColdKeys coldKeys;
+    private final Keys keys;
     private final @Nullable UnreadableRowsException failure;
+
+    /**
+     * @param resident the table's own, which may have changed since that version
+     * @param segmentIds by the number that it knew each segment by
+     */
+    record Keys(KeyIndex resident, Object version, long[] segmentIds, ColdKeys cold) {}
 
     /**
      * @param parts in the order of their segments' ids
      * @param failure why the table lacks changes; every read of a row throws it
      */
-    RowSnapshot(
-            RowCodec codec, List<Part> parts, long size, ColdKeys coldKeys, @Nullable UnreadableRowsException failure) {
-        this.coldKeys = coldKeys;
+    RowSnapshot(RowCodec codec, List<Part> parts, long size, Keys keys, @Nullable UnreadableRowsException failure) {
+        this.keys = keys;
         this.failure = failure;
         this.codec = codec;
         this.parts = parts;
@@ -41,10 +49,47 @@ public final class RowSnapshot implements Iterable<Row> {
     }
 
     ColdKeys coldKeys() {
-        return coldKeys;
+        return keys.cold;
     }
 
-    private void requireIntact() {
+    RowCodec codec() {
+        return codec;
+    }
+
+    /** The length of all rows as JSON. */
+    public long jsonBytes() {
+        return parts.stream().mapToLong(Part::jsonBytes).sum();
+    }
+
+    /** About what the table takes. */
+    public long heapBytes() {
+        return keys.resident.heapBytes()
+                + keys.cold.runs().stream().mapToLong(KeyRun::filterBytes).sum()
+                + parts.stream()
+                        .mapToLong(part ->
+                                part.segment().heapBytes() + part.deleted().size() / Byte.SIZE)
+                        .sum();
+    }
+
+    /** Builds the parts of an index that sealed segments lack, as long as a condition holds. Reads build the rest. */
+    public void build(Index index, BooleanSupplier continues) {
+        for (Part part : parts) {
+            Segment segment = part.segment();
+            if (segment.isSealed()
+                    && !segment.derived().indexes().containsKey(index.signature())
+                    && continues.getAsBoolean()) {
+                var unused = segment.derived().index(index, codec, segment);
+            }
+        }
+    }
+
+    /** Frees all other indexes. */
+    public void retain(List<Index> indexes) {
+        Set<String> kept = indexes.stream().map(Index::signature).collect(Collectors.toSet());
+        parts.forEach(part -> part.segment().derived().indexes().keySet().retainAll(kept));
+    }
+
+    void requireIntact() {
         if (failure != null) {
             throw failure;
         }
@@ -58,7 +103,7 @@ public final class RowSnapshot implements Iterable<Row> {
     /** Another snapshot with some of these rows. */
     RowSnapshot of(List<Part> fewer) {
         return new RowSnapshot(
-                codec, fewer, fewer.stream().mapToLong(Part::rows).sum(), coldKeys, failure);
+                codec, fewer, fewer.stream().mapToLong(Part::rows).sum(), keys, failure);
     }
 
     /** The rows that were appended last. */
@@ -81,59 +126,30 @@ public final class RowSnapshot implements Iterable<Row> {
         return of(kept);
     }
 
-    /** The row of a key, if it is among those on disk. */
-    @Nullable
-    Row findCold(RowKey key) {
+    /** The row of a key. It never waits for the writer: if the key index has moved on and does not lead to the row, each segment in memory is asked. */
+    public @Nullable Row find(RowKey key) {
         requireIntact();
-        return coldKeys.find(key, (segmentId, row) -> {
-            Part part = part(segmentId);
-            Row candidate = part == null || part.deleted().get(row)
-                    ? null
-                    : reader(part).row(row);
-            return candidate != null && candidate.key().equals(key) ? candidate : null;
+        Row row = keys.resident.findOptimistically(key.hashCode(), location -> {
+            int number = Integer.divideUnsigned(location, RowTable.SEGMENT_ROWS);
+            return number < keys.segmentIds.length
+                    ? rowWithKey(part(keys.segmentIds[number]), location & (RowTable.SEGMENT_ROWS - 1), key)
+                    : null;
         });
+        if (row == null && !keys.resident.isStillAt(keys.version)) {
+            for (int i = parts.size() - 1;
+                    row == null && i >= 0 && parts.get(i).segment().id() >= keys.cold.endId();
+                    i--) {
+                row = parts.get(i).segment().derived().find(key, this, parts.get(i));
+            }
+        }
+        return row != null ? row : keys.cold.find(key, (segmentId, number) -> rowWithKey(part(segmentId), number, key));
     }
 
-    /**
-     * Finds a key by what a later snapshot knows. The row is either the one that the key has there, or one that was deleted since.
-     *
-     * @param segmentId where the key's row is in the later snapshot; -1 if it has none
-     */
+    /** Null unless the part has this row, and the row has this key. */
     @Nullable
-    Row find(RowKey key, long segmentId, int row, RowSnapshot later) {
-        Part same = part(segmentId);
-        if (same != null && row < same.segment().size()) {
-            return reader(same).row(row);
-        }
-        Row cold = findCold(key);
-        if (cold != null) {
-            return cold;
-        }
-        for (Part part : parts) {
-            if (part.segment().id() < coldKeys.endId()) {
-                continue;
-            }
-            Part now = later.part(part.segment().id());
-            if (now != null
-                    && now.rows() - now.segment().size()
-                            == part.rows() - part.segment().size()) {
-                continue;
-            }
-            BitSet gone = new BitSet();
-            gone.set(0, part.segment().size());
-            if (now != null) {
-                gone.and(now.deleted());
-            }
-            gone.andNot(part.deleted());
-            SegmentReader reader = reader(part);
-            for (int other = gone.nextSetBit(0); other >= 0; other = gone.nextSetBit(other + 1)) {
-                Row candidate = reader.row(other);
-                if (candidate.keyHash() == key.hashCode() && candidate.key().equals(key)) {
-                    return candidate;
-                }
-            }
-        }
-        return null;
+    Row rowWithKey(@Nullable Part part, int number, RowKey key) {
+        Row row = part != null && part.has(number) ? reader(part).row(number) : null;
+        return row != null && row.key().equals(key) ? row : null;
     }
 
     @Nullable

@@ -5,11 +5,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Rows are only ever appended to the last segment. Replacing or deleting a row sets a bit in its segment, and a segment of a keyed
  * table that is half deleted has its other rows moved to the end. So a snapshot needs no copy of any row, and a sealed segment is
- * written to disk once. Each segment has its own part of every index, which changes together with its rows.
+ * written to disk once. Indexes are {@linkplain SegmentIndex derived} from the segments.
  *
  * <p>The oldest segments may be on disk only; their keys are then in {@link ColdKeys}. An update appends, so the keys that change often
  * stay in memory. Any method that reads a row may throw an {@link UnreadableRowsException}.
@@ -50,9 +47,11 @@ public final class RowTable {
     private long nextId;
     private long rows;
     private long deletions;
+    private long publishedEndId;
+    private long retainedBytes;
     private @Nullable RowSnapshot snapshot;
 
-    /** @param pinnedBytes what the segments on disk still take */
+    /** @param pinnedBytes what spilling cannot free */
     record Memory(long bytes, long pinnedBytes) {}
 
     /** The oldest resident segments of a snapshot, on their way to disk. */
@@ -77,7 +76,7 @@ public final class RowTable {
 
     /** Adds the next segment of a checkpoint. */
     void restore(Part part) {
-        snapshot = null;
+        beginChange();
         nextId = Math.max(nextId, part.segment().id() + 1);
         rows += part.rows();
         SegmentWriter segment = new SegmentWriter(codec, part);
@@ -105,13 +104,13 @@ public final class RowTable {
      * @param keepsRemoved whether the batch gets a copy of each row that is deleted
      */
     public void apply(CellBatch cells, int from, int to, long sequence, boolean keepsRemoved) {
-        snapshot = null;
+        beginChange();
         new BatchWriter(this, keys, cells, sequence, keepsRemoved).write(from, to);
     }
 
     /** Appends a row, or replaces the one with its key; whether it replaced one. */
     public boolean put(DecodedRow row, RowOrigin origin) {
-        snapshot = null;
+        beginChange();
         RowKey key = row.key();
         int old = key == null ? -1 : find(key, row);
         boolean wasCold = key != null && old < 0 && removeCold(key);
@@ -130,7 +129,7 @@ public final class RowTable {
     public boolean remove(RowKey key) {
         int location = find(key);
         if (location >= 0) {
-            snapshot = null;
+            beginChange();
             keys.remove(key.hashCode(), location);
             delete(location);
         }
@@ -142,7 +141,7 @@ public final class RowTable {
         if (row == null) {
             return false;
         }
-        snapshot = null;
+        beginChange();
         delete(Objects.requireNonNull(segmentWithId(row.segmentId())), row);
         return true;
     }
@@ -153,34 +152,11 @@ public final class RowTable {
         return location < 0 ? findCold(key) : rowAt(location);
     }
 
-    /**
-     * Finds a key in an earlier snapshot of this table. Only this call needs the table's lock; the search that it returns does not.
-     */
-    public Supplier<Optional<Row>> lookUp(RowKey key, RowSnapshot earlier) {
-        RowSnapshot present = snapshot();
-        int location = find(key);
-        if (location >= 0) {
-            long segmentId = segmentAt(location).id();
-            return () -> Optional.ofNullable(earlier.find(key, segmentId, location & (SEGMENT_ROWS - 1), present));
+    private void beginChange() {
+        if (snapshot != null) {
+            snapshot = null;
+            keys.beginChanges();
         }
-        return () -> {
-            Row cold = present.findCold(key);
-            return Optional.ofNullable(
-                    cold == null
-                            ? earlier.find(key, -1, 0, present)
-                            : earlier.find(key, cold.segmentId(), cold.number(), present));
-        };
-    }
-
-    /** Finds a key as it is now. The search that it returns needs no lock, and only that reads from disk. */
-    public <T> Supplier<Optional<T>> lookUp(RowKey key, Function<Row, T> reading) {
-        int location = failure == null ? find(key) : -1;
-        if (location >= 0 || (failure == null && coldKeys.runs().isEmpty())) {
-            Optional<T> found = location < 0 ? Optional.empty() : Optional.of(reading.apply(rowAt(location)));
-            return () -> found;
-        }
-        RowSnapshot present = snapshot();
-        return () -> Optional.ofNullable(present.findCold(key)).map(reading);
     }
 
     /**
@@ -193,7 +169,7 @@ public final class RowTable {
         long before = rows;
         for (SegmentWriter segment : segments) {
             if (segment.mayHaveRowsBefore(partition, firstOffset)) {
-                snapshot = null;
+                beginChange();
                 removeBefore(segment, partition, firstOffset, removed);
             }
         }
@@ -249,7 +225,7 @@ public final class RowTable {
         if (!spill.rows().coldKeys().equals(coldKeys)) {
             return;
         }
-        snapshot = null;
+        beginChange();
         coldKeys = written;
         for (Part part : spill.parts()) {
             SegmentWriter segment = segmentWithId(part.segment().id());
@@ -274,7 +250,7 @@ public final class RowTable {
      */
     public void compactOnDisk() {
         if (!sparse.isEmpty() && failure == null) {
-            snapshot = null;
+            beginChange();
             compact(sparse.iterator().next());
         }
     }
@@ -282,7 +258,7 @@ public final class RowTable {
     /** A change could not be applied: from now on, reading any row fails. */
     public void fail(UnreadableRowsException cause) {
         failure = cause;
-        snapshot = null;
+        beginChange();
     }
 
     public boolean hasFailed() {
@@ -294,18 +270,26 @@ public final class RowTable {
         if (snapshot == null) {
             List<Part> parts = new ArrayList<>(segments.size());
             segments.forEach(segment -> parts.add(segment.publish()));
-            snapshot = new RowSnapshot(codec, parts, rows, coldKeys, failure);
+            long[] ids = new long[numbered.size()];
+            for (int number = 0; number < ids.length; number++) {
+                SegmentWriter segment = numbered.get(number);
+                ids[number] = segment == null ? -1 : segment.id();
+            }
+            snapshot = new RowSnapshot(
+                    codec, parts, rows, new RowSnapshot.Keys(keys, keys.version(), ids, coldKeys), failure);
         }
         return snapshot;
     }
 
-    public long size() {
-        return rows;
+    /** A snapshot that readers get until the next one is published. The segments that only it keeps count as the table's memory. */
+    public RowSnapshot publish() {
+        publishedEndId = nextId;
+        retainedBytes = 0;
+        return snapshot();
     }
 
-    /** The length of all rows as JSON. */
-    public long jsonBytes() {
-        return segments.stream().mapToLong(SegmentWriter::jsonBytes).sum();
+    public long size() {
+        return rows;
     }
 
     public long heapBytes() {
@@ -314,8 +298,9 @@ public final class RowTable {
 
     Memory memory() {
         long bytes = keys.heapBytes()
+                + retainedBytes
                 + coldKeys.runs().stream().mapToLong(KeyRun::filterBytes).sum();
-        long pinned = 0;
+        long pinned = retainedBytes;
         for (SegmentWriter segment : segments) {
             long own = segment.heapBytes();
             bytes += own;
@@ -420,6 +405,7 @@ public final class RowTable {
         }
         int number = numbered.indexOf(segment);
         moveRows(segment, number);
+        retainedBytes += segment.id() < publishedEndId ? segment.heapBytes() : 0;
         segments.remove(segment);
         sparse.remove(segment);
         if (number >= 0) {
@@ -488,7 +474,7 @@ public final class RowTable {
     private void seal(SegmentWriter last) {
         last.seal();
         open = null;
-        snapshot = null;
+        beginChange();
     }
 
     /** Returns its number. */

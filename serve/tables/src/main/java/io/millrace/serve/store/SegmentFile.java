@@ -2,6 +2,7 @@ package io.millrace.serve.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class SegmentFile {
     private static final int PREFIX_BYTES = 12;
 
     private final TableFile file;
-    private final int vectors;
+
     private final boolean hasPages;
 
     /** Null until the file is first read. */
@@ -34,13 +35,14 @@ final class SegmentFile {
     private volatile @Nullable CompressedBlocks blocks;
 
     /** @param hasPages false for version 1, whose salt is the checksum of its header */
-    SegmentFile(TableFile file, int vectors, boolean hasPages) {
+    SegmentFile(TableFile file, boolean hasPages) {
         this.file = file;
-        this.vectors = vectors;
+
         this.hasPages = hasPages;
     }
 
-    static SegmentFile write(TableFile.Writer out, Segment segment, int vectors) throws IOException {
+    static SegmentFile write(TableFile.Writer out, Segment segment) throws IOException {
+        int vectors = segment.vectorCount();
         ByteBuffer header = ByteBuffer.allocate(headerBytes(vectors))
                 .putInt(MAGIC)
                 .putInt(VERSION)
@@ -53,7 +55,7 @@ final class SegmentFile {
         for (int i = 0; i < vectors; i++) {
             segment.vector(i).writeArrays(arrays);
         }
-        return new SegmentFile(arrays.finish(), vectors, true);
+        return new SegmentFile(arrays.finish(), true);
     }
 
     private static int headerBytes(int vectors) {
@@ -75,9 +77,17 @@ final class SegmentFile {
         return hasPages;
     }
 
+    int vectorCount() {
+        byte[] prefix = hasPages ? file.read(0, PREFIX_BYTES) : file.readUnchecked(0, PREFIX_BYTES);
+        int count = ByteBuffer.wrap(prefix).getInt(2 * Integer.BYTES);
+        file.require(count > 0 && count < file.length() / Long.BYTES);
+        return count;
+    }
+
     long heapBytes() {
+        byte[] shapes = header;
         CompressedBlocks known = blocks;
-        return headerBytes(vectors) + (known == null ? 0 : known.heapBytes());
+        return (shapes == null ? 0 : shapes.length) + (known == null ? 0 : known.heapBytes());
     }
 
     ColumnVector read(int vector) {
@@ -92,7 +102,7 @@ final class SegmentFile {
     private ColumnVector.Shape shape(int vector) {
         byte[] known = header;
         if (known == null) {
-            known = file.read(0, headerBytes(vectors));
+            known = file.read(0, headerBytes(vectorCount()));
             int version = ByteBuffer.wrap(known).getInt(Integer.BYTES);
             file.require(version <= VERSION);
             blocks = version == UNCOMPRESSED_VERSION ? null : new CompressedBlocks(file, known.length);
@@ -108,12 +118,14 @@ final class SegmentFile {
                 start += shape(i).arrayBytes();
             }
             CompressedBlocks known = blocks;
-            return known == null ? file.read(headerBytes(vectors) + start, count) : known.read(start, count);
+            return known == null
+                    ? file.read(Objects.requireNonNull(header).length + start, count)
+                    : known.read(start, count);
         };
     }
 
     private ColumnVector readVersion1(int vector) {
-        ByteBuffer lengths = ByteBuffer.wrap(file.readUnchecked(0, PREFIX_BYTES + 8 * vectors));
+        ByteBuffer lengths = ByteBuffer.wrap(file.readUnchecked(0, PREFIX_BYTES + 8 * vectorCount()));
         file.require(checksum(lengths.array()) == file.salt());
         long start = lengths.capacity();
         for (int i = 0; i < vector; i++) {

@@ -10,9 +10,24 @@ final class SegmentReader {
     private final RowCodec codec;
     private final Segment segment;
     private final @Nullable ColumnVector[] vectors;
-    private int cellReads;
+    private long cellReadsLeft;
+
+    /** Loads whole vectors from the first read on. */
+    static SegmentReader scanning(RowCodec codec, Segment segment) {
+        return new SegmentReader(codec, segment, 0);
+    }
+
+    /** Reads only cells, so that one can be open for each segment of a table on disk. */
+    static SegmentReader ofCells(RowCodec codec, Segment segment) {
+        return new SegmentReader(codec, segment, Long.MAX_VALUE);
+    }
 
     SegmentReader(RowCodec codec, Segment segment) {
+        this(codec, segment, (long) MAX_CELL_READS_PER_VECTOR * codec.layout().vectorCount());
+    }
+
+    private SegmentReader(RowCodec codec, Segment segment, long cellReads) {
+        this.cellReadsLeft = cellReads;
         this.codec = codec;
         this.segment = segment;
         this.vectors = new ColumnVector[codec.layout().vectorCount()];
@@ -57,15 +72,18 @@ final class SegmentReader {
         return alone != null ? alone.cell(0) : vector(column).cell(row);
     }
 
+    boolean isInvalid(int column, int row) {
+        ColumnVector alone = readCell(column, row);
+        return alone != null ? alone.isInvalid(0) : vector(column).isInvalid(row);
+    }
+
     /** Null if the whole vector is at hand, or worth loading. */
     private @Nullable ColumnVector readCell(int number, int row) {
         if (vectors[number] != null || segment.isResident()) {
             return null;
         }
         SegmentFile file = segment.file();
-        return file != null && file.hasPages() && cellReads++ < MAX_CELL_READS_PER_VECTOR * vectors.length
-                ? file.readCell(number, row)
-                : null;
+        return file != null && file.hasPages() && cellReadsLeft-- > 0 ? file.readCell(number, row) : null;
     }
 
     Row row(int row) {

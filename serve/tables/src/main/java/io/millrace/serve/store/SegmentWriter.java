@@ -38,9 +38,7 @@ final class SegmentWriter {
         this.layout = codec.layout();
         this.id = id;
         this.open = IntStream.range(0, layout.vectorCount())
-                .mapToObj(i -> i < layout.indexVector(0)
-                        ? ColumnVector.ofCells(layout.hasBytes(i), expectedRows)
-                        : ColumnVector.ofRowNumbers())
+                .mapToObj(i -> ColumnVector.ofCells(layout.hasBytes(i), expectedRows))
                 .toArray(ColumnVector[]::new);
         this.segment = new Segment(id, 0, false, open, null);
     }
@@ -70,10 +68,6 @@ final class SegmentWriter {
 
     int rows() {
         return rows;
-    }
-
-    long jsonBytes() {
-        return jsonBytes;
     }
 
     long appendedBytes() {
@@ -144,7 +138,7 @@ final class SegmentWriter {
     /** Copies {@code rows[0..count)} of another segment, and returns the new number of the first. */
     int append(SegmentReader source, int[] rows, int count, long[] scratch) {
         ColumnVector[] vectors = Objects.requireNonNull(open);
-        for (int vector = 0; vector < layout.indexVector(0); vector++) {
+        for (int vector = 0; vector < vectors.length; vector++) {
             vectors[vector].addFrom(source.vector(vector), rows, count, scratch);
         }
         return finishRows(vectors, count);
@@ -173,9 +167,7 @@ final class SegmentWriter {
         int first = size;
         size += count;
         rows += count;
-        for (int index = 0; index < layout.indexes().size(); index++) {
-            new IndexWriter(layout, index, vectors).add(first, size);
-        }
+
         noteOffsets(vectors[layout.vector(Field.PARTITION)], vectors[layout.vector(Field.OFFSET)], first);
         ColumnVector lengths = vectors[layout.vector(Field.JSON_LENGTH)];
         long added = 0;
@@ -230,14 +222,7 @@ final class SegmentWriter {
 
     Part publish() {
         if (published == null) {
-            Segment frozen = open == null
-                    ? segment
-                    : new Segment(
-                            id,
-                            size,
-                            false,
-                            Stream.of(open).map(ColumnVector::view).toArray(ColumnVector[]::new),
-                            null);
+            Segment frozen = open == null ? segment : segment.view(size);
             published = new Part(frozen, deleted, rows, jsonBytes, firstOffsets);
         }
         return published;

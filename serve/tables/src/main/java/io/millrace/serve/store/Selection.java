@@ -1,24 +1,15 @@
 package io.millrace.serve.store;
 
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Which rows a reader wants.
  *
- * @param equalities by column, the cell that it must equal
- * @param conditions what else must hold
- * @param order rows that tie in it come newest first
+ * @param limit about how many of the first rows in that order it is going to take
  */
-public record Selection(Map<Integer, Object> equalities, List<Condition> conditions, List<SortKey> order, int limit) {
-
-    /** A test of one column. */
-    public record Condition(int column, Test test) {}
-
-    /** Decides by a cell; see {@link ValueType}. */
-    @FunctionalInterface
-    public interface Test {
-        boolean accepts(@Nullable Object cell);
+public record Selection(Restriction where, List<SortKey> order, long limit) {
+    /** All rows that pass, in any order. */
+    public static Selection of(Restriction where) {
+        return new Selection(where, List.of(), Long.MAX_VALUE);
     }
 }

@@ -1,32 +1,19 @@
 package io.millrace.serve.store;
 
-import java.nio.charset.StandardCharsets;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One term of an order or of an index.
- *
- * @param collation gives the text by which a value is ordered; null for the value itself, as in all indexes
- */
-public record SortKey(
-        int column,
-        boolean descending,
-        boolean nullsFirst,
-        @Nullable UnaryOperator<String> collation) {
-    public SortKey(int column, boolean descending, boolean nullsFirst) {
-        this(column, descending, nullsFirst, null);
+/** One term of an order or of an index. */
+public record SortKey(Attribute attribute, boolean descending, boolean nullsFirst) {
+    /** With NULL as the largest value, as in all indexes. */
+    public SortKey(Attribute attribute, boolean descending) {
+        this(attribute, descending, descending);
     }
 
-    int compare(@Nullable Object left, @Nullable Object right, ValueType type) {
+    int compare(@Nullable Object left, @Nullable Object right) {
         return order(
                 left == null,
                 right == null,
-                left == null || right == null ? 0 : type.compare(key(left, type), key(right, type)));
-    }
-
-    private Object key(Object cell, ValueType type) {
-        return collation == null ? cell : collation.apply(type.text(cell)).getBytes(StandardCharsets.UTF_8);
+                left == null || right == null ? 0 : attribute.type().compare(left, right));
     }
 
     /** Applies direction and null placement to the comparison of two cells, which only counts if neither is null. */

@@ -2,6 +2,7 @@ package io.millrace.serve.store;
 
 import io.millrace.spill.MemoryBudget;
 import java.io.IOException;
+import java.util.function.Supplier;
 
 /**
  * Keeps the rows of one table within their share of the memory budget, by moving the oldest segments and their keys to disk. Any thread
@@ -21,6 +22,11 @@ public final class Spiller implements AutoCloseable {
     /** Of the rows, when no pipeline was last seen loading. Guarded by the table's lock. */
     private long deletionsBeforeLoad;
 
+    /** Runs an action as the only user of a table's rows. */
+    public interface Guard {
+        <T> T exclusively(Supplier<T> action);
+    }
+
     public Spiller(TableFolder folder, MemoryBudget budget, String table) {
         this.folder = folder;
         this.budget = budget;
@@ -36,7 +42,7 @@ public final class Spiller implements AutoCloseable {
      *
      * @param lock guards the rows
      */
-    public void fit(RowTable rows, Object lock) throws IOException {
+    public void fit(RowTable rows, Guard lock) throws IOException {
         RowTable.Memory memory = report(rows, lock);
         long allowed = account.allowedBytes();
         if (memory.bytes() <= allowed) {
@@ -48,15 +54,13 @@ public final class Spiller implements AutoCloseable {
             memory = report(rows, lock);
         }
         if (memory.bytes() > target) {
-            synchronized (lock) {
-                rows.snapshot().coldKeys().runs().forEach(KeyRun::dropFilter);
-            }
+            lock.exclusively(rows::snapshot).coldKeys().runs().forEach(KeyRun::dropFilter);
             report(rows, lock);
         }
     }
 
-    private RowTable.Memory report(RowTable rows, Object lock) {
-        synchronized (lock) {
+    private RowTable.Memory report(RowTable rows, Guard lock) {
+        return lock.exclusively(() -> {
             if (!budget.isAnyPipelineLoading()) {
                 deletionsBeforeLoad = rows.deletions();
             }
@@ -66,23 +70,20 @@ public final class Spiller implements AutoCloseable {
             RowTable.Memory memory = rows.memory();
             account.report(memory.bytes(), memory.pinnedBytes(), folder.diskBytes());
             return memory;
-        }
+        });
     }
 
     /** Whether any rows were in memory. */
-    static boolean spill(TableFolder folder, RowTable rows, Object lock, long bytes) throws IOException {
-        RowTable.Spill spill;
-        synchronized (lock) {
-            spill = rows.planSpill(bytes);
-        }
+    static boolean spill(TableFolder folder, RowTable rows, Guard lock, long bytes) throws IOException {
+        RowTable.Spill spill = lock.exclusively(() -> rows.planSpill(bytes));
         if (spill.parts().isEmpty()) {
             return false;
         }
         ColdKeys keys = folder.write(spill);
-        synchronized (lock) {
+        return lock.exclusively(() -> {
             rows.finishSpill(spill, keys);
-        }
-        return true;
+            return true;
+        });
     }
 
     @Override

@@ -127,8 +127,8 @@ public final class TableFolder {
             return null;
         }
         Manifest manifest = Manifest.decode(Files.readAllBytes(folder().resolve(MANIFEST)));
-        if (!manifest.layout().equals(codec.layout().signature())) {
-            throw new IOException("the table has other columns, another key or other indexes now");
+        if (!codec.layout().reads(manifest.layout())) {
+            throw new IOException("the table has other columns or another key now");
         }
         validator.validate(manifest.checkpoint());
         Set<TableFile> named = new HashSet<>();
@@ -142,8 +142,10 @@ public final class TableFolder {
                 long id = entry.id() == null ? position : entry.id();
                 boolean isCold = codec.layout().isAppendOnly() ? entry.sealed() : id < manifest.coldEndId();
                 BitSet deleted = BitSet.valueOf(entry.deleted());
+                Segment segment = segment(entry, id, file, isCold);
+                restoreIndexes(entry, segment, named);
                 rows.restore(new Part(
-                        segment(entry, id, file, isCold),
+                        segment,
                         deleted,
                         entry.size() - deleted.cardinality(),
                         entry.jsonBytes(),
@@ -166,6 +168,18 @@ public final class TableFolder {
                     .forEach(FileTrees::deleteQuietly);
         }
         return new Restored(manifest.checkpoint(), rows);
+    }
+
+    private void restoreIndexes(Manifest.Entry entry, Segment segment, Set<TableFile> named) throws IOException {
+        for (Manifest.IndexFile stored : Objects.requireNonNullElse(entry.indexes(), List.<Manifest.IndexFile>of())) {
+            TableFile file = open(stored.file(), stored.checksum(), stored.length());
+            Segment entries = new Segment(segment.id(), segment.size(), true, null, new SegmentFile(file, true));
+            add(file, new Written(entries, true, true));
+            named.add(file);
+            segment.derived()
+                    .indexes()
+                    .put(stored.signature(), new SegmentIndex(segment, entries, stored.filterWords(), null));
+        }
     }
 
     private ColdKeys restoreKeys(Manifest manifest, Set<TableFile> named) throws IOException {
@@ -191,7 +205,7 @@ public final class TableFolder {
 
     private Segment segment(Manifest.Entry entry, long id, TableFile file, boolean isCold) {
         int count = codec.layout().vectorCount();
-        SegmentFile stored = new SegmentFile(file, count, entry.length() != null);
+        SegmentFile stored = new SegmentFile(file, entry.length() != null);
         ColumnVector[] vectors =
                 isCold ? null : IntStream.range(0, count).mapToObj(stored::read).toArray(ColumnVector[]::new);
         // A file without pages is too slow for look-ups by key, so such a segment gets a new one.
@@ -252,6 +266,33 @@ public final class TableFolder {
         }
     }
 
+    /** Moves the indexes of the segments on disk to files too. */
+    public void spillIndexes(RowSnapshot rows) throws IOException {
+        for (Part part : rows.parts()) {
+            for (SegmentIndex index : part.segment().derived().indexes().values()) {
+                if (!part.segment().isResident() && index.entries().isResident()) {
+                    write(index.entries(), true);
+                    index.entries().evict();
+                }
+            }
+        }
+    }
+
+    /** The indexes of a segment that are on disk. Adds their files to a set. */
+    private static List<Manifest.IndexFile> indexFiles(Segment segment, Set<TableFile> named) {
+        List<Manifest.IndexFile> found = new ArrayList<>();
+        segment.derived().indexes().forEach((signature, index) -> {
+            SegmentFile stored = index.entries().file();
+            if (stored != null) {
+                TableFile file = stored.file();
+                named.add(file);
+                found.add(new Manifest.IndexFile(
+                        signature, file.name(), file.length(), file.salt(), index.filterWords()));
+            }
+        });
+        return found;
+    }
+
     /** Writes the segments of a spill, and returns the keys on disk with theirs. */
     ColdKeys write(RowTable.Spill spill) throws IOException {
         List<Part> added = spill.parts();
@@ -293,7 +334,8 @@ public final class TableFolder {
                     segment.isSealed(),
                     part.deleted().toByteArray(),
                     part.jsonBytes(),
-                    part.firstOffsets()));
+                    part.firstOffsets(),
+                    indexFiles(segment, named)));
         }
         for (KeyRun run : rows.coldKeys().runs()) {
             TableFile file = run.file();
@@ -330,7 +372,7 @@ public final class TableFolder {
             return stored;
         }
         try (TableFile.Writer out = create(".segment")) {
-            stored = SegmentFile.write(out, segment, codec.layout().vectorCount());
+            stored = SegmentFile.write(out, segment);
         }
         segment.setFile(stored);
         add(stored.file(), new Written(segment, false, mayBeRead));
@@ -353,6 +395,7 @@ public final class TableFolder {
                 .map(part -> part.segment().file())
                 .filter(Objects::nonNull)
                 .forEach(stored -> needed.add(stored.file()));
+        rows.parts().forEach(part -> indexFiles(part.segment(), needed));
         rows.coldKeys().runs().forEach(run -> needed.add(run.file()));
         long now = System.nanoTime();
         for (Map.Entry<TableFile, Written> file : files.entrySet()) {

@@ -191,7 +191,7 @@ public record ValueType(Kind kind, int precision, int scale) {
         return Math.addExact(Math.multiplyExact(seconds, MICROS_PER_SECOND), nanos / 1000);
     }
 
-    static long doubleCell(double value) {
+    public static long doubleCell(double value) {
         return sortable(Double.doubleToLongBits(value));
     }
 
@@ -201,7 +201,7 @@ public record ValueType(Kind kind, int precision, int scale) {
     }
 
     /** Two's complement behind a byte for sign and length, which makes the bytes sort as the number does. */
-    static byte[] wide(BigInteger value) {
+    public static byte[] wide(BigInteger value) {
         byte[] digits = value.toByteArray();
         byte[] cell = new byte[digits.length + 1];
         cell[0] = (byte) (value.signum() < 0 ? 0x80 - digits.length : 0x80 + digits.length);
@@ -256,8 +256,12 @@ public record ValueType(Kind kind, int precision, int scale) {
                 : compareNumbers((Long) left, (Long) right);
     }
 
+    public boolean isFloatingPoint() {
+        return kind == Kind.FLOAT || kind == Kind.DOUBLE;
+    }
+
     int compareNumbers(long left, long right) {
-        return kind == Kind.FLOAT || kind == Kind.DOUBLE
+        return isFloatingPoint()
                 ? Long.compare(left == NEGATIVE_ZERO ? 0 : left, right == NEGATIVE_ZERO ? 0 : right)
                 : Long.compare(left, right);
     }

@@ -1,7 +1,6 @@
 package io.millrace.serve.table;
 
 import io.millrace.base.RowPolicy;
-import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.ValueType;
 import java.io.IOException;
 import java.util.List;
@@ -69,7 +68,7 @@ public record RowCondition(List<List<RowFilter>> alternatives) {
         };
     }
 
-    private record FieldTest(int field, ValueType type, Selection.Test test) {
+    private record FieldTest(int field, ValueType type, RowFilter.CellTest test) {
         boolean accepts(@Nullable String text) {
             return test.accepts(text == null ? null : type.parse(text));
         }

@@ -1,7 +1,10 @@
 package io.millrace.serve.table;
 
 import io.millrace.plan.postgres.TextType;
-import io.millrace.serve.store.Selection;
+import io.millrace.serve.store.Attribute;
+import io.millrace.serve.store.Domain;
+import io.millrace.serve.store.Restriction;
+import io.millrace.serve.store.RowLayout;
 import io.millrace.serve.store.ValueType;
 import java.math.BigDecimal;
 import java.time.LocalDateTime;
@@ -96,8 +99,57 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
         return cells;
     }
 
+    /** Decides by a cell; see {@link ValueType}. */
+    @FunctionalInterface
+    interface CellTest {
+        boolean accepts(@Nullable Object cell);
+    }
+
+    static Restriction allOf(List<RowFilter> filters, RowLayout layout, ColumnTypes types) {
+        Restriction all = Restriction.ALL;
+        for (RowFilter filter : filters) {
+            Attribute stored = layout.column(layout.names().indexOf(filter.column.name()));
+            Domain domain = filter.domain(stored.type());
+            if (domain != null) {
+                all = all.and(Restriction.of(stored, domain));
+            } else {
+                CellTest test = filter.test(stored.type(), types);
+                all = all.and(Restriction.of(row -> test.accepts(row.cell(stored.column()))));
+            }
+        }
+        return all;
+    }
+
+    /** Exactly the cells that pass; null if they are not ranges in the stored order. */
+    private @Nullable Domain domain(ValueType type) {
+        return switch (comparison) {
+            case NULL -> value.equals("true") ? Domain.only(type, null) : Domain.notNull(type);
+            case NE, CONTAINS -> null;
+            case EQ, IN -> {
+                List<Object> cells = cells(type);
+                yield cells.isEmpty()
+                        ? null
+                        : Domain.union(
+                                type,
+                                cells.stream()
+                                        .map(cell -> Domain.only(type, cell))
+                                        .toList());
+            }
+            case GT, GTE, LT, LTE -> {
+                Object cell = column.textType()
+                                .filter(own -> own.family() != TextType.Family.UUID)
+                                .isPresent()
+                        ? null
+                        : cell(type);
+                yield cell == null
+                        ? null
+                        : accepts(1) ? Domain.above(type, cell, accepts(0)) : Domain.below(type, cell, accepts(0));
+            }
+        };
+    }
+
     /** A null passes only {@code .null=true}, as in SQL. */
-    Selection.Test test(ValueType type, ColumnTypes types) {
+    CellTest test(ValueType type, ColumnTypes types) {
         if (comparison == Comparison.NULL) {
             boolean wantsNull = value.equals("true");
             return cell -> wantsNull == (cell == null);
@@ -173,9 +225,9 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
                 "Separate the values with commas. Put a value that contains a comma or a quote in double quotes, and double its quotes.");
     }
 
-    private static Selection.Test anyOf(List<RowFilter> alternatives, ValueType type, ColumnTypes types) {
+    private static CellTest anyOf(List<RowFilter> alternatives, ValueType type, ColumnTypes types) {
         Set<Object> cells = new TreeSet<>(type::compare);
-        List<Selection.Test> inexact = new ArrayList<>();
+        List<CellTest> inexact = new ArrayList<>();
         for (RowFilter alternative : alternatives) {
             Object cell = alternative.cell(type);
             if (cell == null) {

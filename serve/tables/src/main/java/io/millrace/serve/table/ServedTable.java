@@ -4,17 +4,22 @@ import io.millrace.data.MillraceException;
 import io.millrace.serve.store.Checkpoint;
 import io.millrace.serve.store.Row;
 import io.millrace.serve.store.RowCodec;
-import io.millrace.serve.store.RowKey;
 import io.millrace.serve.store.RowSnapshot;
 import io.millrace.serve.store.RowTable;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.RecordDecoder.Write;
+import io.millrace.serve.table.TableVersions.Phase;
+import io.millrace.serve.table.TableVersions.Version;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,22 +37,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The materialised copy of one topic.
  *
- * <p>One thread at a time calls {@link #apply}; any thread reads. Readers take a snapshot under the lock and do
- * everything slow outside it, so a large query does not hold up the follower. All tables of a process have the same lock, so that an
- * epoch changes them at one moment.
+ * <p>One thread at a time calls {@link #apply}; any thread reads. Readers get {@linkplain TableVersions immutable versions}, so neither waits for the other.
  */
 public final class ServedTable {
     private static final int RESTORED_CHANGES = 1000;
+    private static final Duration REVEALED_TIMEOUT = Duration.ofSeconds(10);
 
     private final TableDescriptor descriptor;
     private final RowCodec codec;
     private final RecordDecoder decoder;
     private final Consumer<ServedTable> reload;
     private final long registeredMillis = System.currentTimeMillis();
-    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
-    private final CompletableFuture<Void> settled = new CompletableFuture<>();
+
     private final TableTopics topics;
-    private final Object lock;
+    private final TableVersions versions;
+    private final TableIndexes indexes;
     private final DiskPause pause;
     private final TableMemory memory;
     private final LongAdder visited = new LongAdder();
@@ -65,33 +69,32 @@ public final class ServedTable {
     private @Nullable String lastMalformed;
     private @Nullable PendingReplacement refill;
     private boolean isReleased;
-    private volatile boolean hasEnded;
-
-    /** It ended while it was loading, so it has only some of its rows. */
-    private volatile boolean endedEarly;
 
     private volatile @Nullable Long epoch;
 
     ServedTable(
             TableDescriptor descriptor,
-            Object lock,
+            Object publication,
             TableTopics topics,
             DiskPause pause,
             Consumer<ServedTable> reload,
             Supplier<ColumnTypes> types) {
         this.types = types;
         this.pause = pause;
-        this.memory = new TableMemory(this, lock, pause);
+
         this.reload = reload;
         this.topics = topics;
-        this.lock = lock;
+
         this.descriptor = descriptor;
         this.codec = new RowCodec(descriptor.layout());
         this.decoder = new RecordDecoder(descriptor, codec);
         this.rows = new RowTable(codec);
         // Numbers go on rising over restarts, so that a reader who comes back cannot take one change for another.
         this.generation = registeredMillis * 1000;
-        this.feed = new ChangeFeed(descriptor, decoder, loaded::isDone, generation);
+        this.feed = new ChangeFeed(descriptor, decoder, this::isLoaded, generation);
+        this.versions = new TableVersions(publication, this::capture);
+        this.indexes = new TableIndexes(descriptor, codec);
+        this.memory = new TableMemory(this, versions, pause);
         this.writer = new RowWriter(descriptor, codec, feed, memory);
     }
 
@@ -114,12 +117,35 @@ public final class ServedTable {
     /** What a checkpoint stores. */
     public record Contents(Checkpoint checkpoint, RowSnapshot rows) {}
 
+    private Version capture() {
+        return new Version(
+                Phase.LOADING,
+                rows.publish(),
+                generation,
+                feed.sequence(),
+                epoch,
+                refill == null
+                        ? null
+                        : new TableVersions.Refill(refill.pipeline(), refill.sinceMillis(), refill.isHeld()),
+                new TableVersions.Totals(feed.count(), malformed, lastMalformed));
+    }
+
+    private boolean isLoaded() {
+        return versions.phase() != Phase.LOADING;
+    }
+
     /** It is served no longer. */
     void end() {
-        hasEnded = true;
-        endedEarly = !settled.isDone();
-        settled();
-        loaded.complete(null);
+        versions.advance(phase -> phase == Phase.SETTLED ? Phase.ENDED : Phase.ENDED_EARLY);
+    }
+
+    public TableIndexes indexes() {
+        return indexes;
+    }
+
+    /** The rows with all the files that the table needs. It waits for a commit, which may add some. */
+    public RowSnapshot storedRows() {
+        return versions.exclusively(() -> rows.snapshot());
     }
 
     public TableMemory memory() {
@@ -127,37 +153,33 @@ public final class ServedTable {
     }
 
     RowTable store() {
-        synchronized (lock) {
-            return rows;
-        }
+        return versions.exclusively(() -> rows);
     }
 
     /** Gives its share of the budget back, when it is followed no longer. */
     public void release() {
         memory.release();
-        synchronized (lock) {
+        versions.write(() -> {
             isReleased = true;
             if (refill != null) {
                 refill.discard();
             }
-        }
+        });
     }
 
     /** Whether it lacks changes because a file could not be read. Reads of rows fail then, and it has to be {@linkplain #reload reloaded}. */
     public boolean hasFailed() {
-        synchronized (lock) {
-            return rows.hasFailed();
-        }
+        return versions.exclusively(() -> rows.hasFailed());
     }
 
-    /** Replaces this table with an empty one that reads the topic again. Do not call it within {@link #atOnce}. */
+    /** Replaces this table with an empty one that reads the topic again. Do not call it within {@link #commit}. */
     public void reload() {
         reload.accept(this);
     }
 
     /** Whether it will never change again, since it is served no longer; streams of its changes end then. */
     public boolean hasEnded() {
-        return hasEnded;
+        return versions.phase().hasEnded();
     }
 
     public TableDescriptor descriptor() {
@@ -184,7 +206,7 @@ public final class ServedTable {
     public void apply(ColumnChanges changes) {
         int size = changes.rows().size();
         IntConsumer asRecord = row -> apply(changes.records().apply(row));
-        synchronized (lock) {
+        versions.write(() -> {
             if (refill == null) {
                 writer.write(rows, changes, asRecord);
             } else {
@@ -193,7 +215,7 @@ public final class ServedTable {
             if (size > 0) {
                 lastRecords.note(changes);
             }
-        }
+        });
     }
 
     /** Does the slow part of {@link #apply}, and returns the rest. */
@@ -206,16 +228,56 @@ public final class ServedTable {
         }
     }
 
-    /** Changes this table and others so that no reader sees a part of it. */
-    public void atOnce(Runnable changes) {
-        synchronized (lock) {
+    /** Changes some tables so that no reader sees a part of it. Until it returns, readers see them as they were. */
+    public static void commit(Collection<ServedTable> tables, Runnable changes) {
+        var unused = TableVersions.commit(versionsOf(tables), () -> {
             changes.run();
-        }
+            return true;
+        });
+    }
+
+    private static List<TableVersions> versionsOf(Collection<ServedTable> tables) {
+        List<TableVersions> all = new ArrayList<>(tables.size());
+        tables.forEach(table -> all.add(table.versions));
+        return all;
+    }
+
+    /** Tables by name as they are now, between two commits. No row is copied. */
+    public static Map<String, TableMoment> moments(Collection<ServedTable> tables) {
+        Iterator<Version> current = TableVersions.current(versionsOf(tables)).iterator();
+        Map<String, TableMoment> moments = new LinkedHashMap<>();
+        tables.forEach(table -> moments.put(table.descriptor.name(), table.momentOf(current.next())));
+        return moments;
+    }
+
+    /**
+     * Whether reads include a change. Listeners get changes before their commit ends, and a client that is told of one expects to read it.
+     *
+     * @param later runs when they do, if they do not yet; it must not block
+     */
+    public boolean isCommitted(TableChange change, Runnable later) {
+        return versions.isPublished(change.sequence(), later);
+    }
+
+    /** Waits for the same; whether it was in time. */
+    public boolean awaitCommitted(TableChange change, Duration timeout) {
+        return versions.await(version -> version.sequence() >= change.sequence(), timeout);
+    }
+
+    /** A listener cannot hold back more of a large commit, and tells its client of this change. Reads of this table then wait for that commit. */
+    public void reveal(TableChange change) {
+        versions.reveal(change.sequence());
+    }
+
+    /** The wait is limited, because a commit can be paused by a full disk. */
+    void awaitRevealed() {
+        long sequence = versions.revealed();
+        var unused = versions.await(version -> version.sequence() >= sequence, REVEALED_TIMEOUT);
     }
 
     private void apply(Write write) {
         TableRecord record = write.record();
-        synchronized (lock) {
+        versions.writeRecord(() -> {
             lastRecords.note(record);
             if (refill != null && write.key() != null && refill.holds(record)) {
                 refill.put(write.key(), record);
@@ -226,17 +288,17 @@ public final class ServedTable {
                     rows.fail(e);
                 }
             }
-        }
+        });
     }
 
     private void reject(TableRecord record, IOException cause) {
-        synchronized (lock) {
+        versions.writeRecord(() -> {
             lastRecords.note(record);
             malformed++;
             String message = String.valueOf(cause.getMessage());
             int end = message.indexOf('\n');
             lastMalformed = end < 0 ? message : message.substring(0, end);
-        }
+        });
     }
 
     /**
@@ -244,7 +306,7 @@ public final class ServedTable {
      * its changes see them deleted, unless the table is append-only.
      */
     public void drop(int partition, long firstOffset) {
-        synchronized (lock) {
+        versions.write(() -> {
             long now = System.currentTimeMillis();
             long dropped = rows.removeBefore(partition, firstOffset, row -> {
                 if (!descriptor.appendOnly()) {
@@ -254,7 +316,7 @@ public final class ServedTable {
             if (descriptor.appendOnly() && dropped > 0) {
                 feed.countSilently();
             }
-        }
+        });
     }
 
     /** How its rows are decoded and stored. */
@@ -268,26 +330,24 @@ public final class ServedTable {
      * @see Checkpoint for the parameters
      */
     public @Nullable Contents contents(String topicId, long currentAtMillis, Map<Integer, Long> endOffsets) {
-        synchronized (lock) {
-            if (!settled.isDone() || hasEnded || refill != null || rows.hasFailed()) {
-                return null;
-            }
-            return new Contents(
-                    new Checkpoint(
-                            topicId,
-                            lastRecords.get(),
-                            currentAtMillis,
-                            endOffsets,
-                            feed.sequence(),
-                            malformed,
-                            lastMalformed),
-                    rows.snapshot());
-        }
+        return versions.exclusively(() -> versions.phase() != Phase.SETTLED || refill != null || rows.hasFailed()
+                        ? Optional.<Contents>empty()
+                        : Optional.of(new Contents(
+                                new Checkpoint(
+                                        topicId,
+                                        lastRecords.get(),
+                                        currentAtMillis,
+                                        endOffsets,
+                                        feed.sequence(),
+                                        malformed,
+                                        lastMalformed),
+                                rows.snapshot())))
+                .orElse(null);
     }
 
     /** Starts from a checkpoint, before any record is applied. Listeners get its newest rows as inserts. */
     public void restore(Checkpoint checkpoint, RowTable restored) {
-        synchronized (lock) {
+        versions.write(() -> {
             rows = restored;
             lastRecords.restore(checkpoint.lastRecords());
             malformed = checkpoint.malformedRecords();
@@ -302,27 +362,28 @@ public final class ServedTable {
                         StoredRow.of(row, descriptor),
                         row.origin().timestampMillis()));
             }
-        }
+        });
     }
 
     /** It holds what its topic held when it was registered. */
     public void loaded() {
-        loaded.complete(null);
+        versions.advance(phase -> phase == Phase.LOADING ? Phase.LOADED : phase);
     }
 
     /** Waits until the table has been read from its topic; whether it has. */
     public boolean awaitLoaded(Duration timeout) {
-        return await(loaded, timeout);
+        return versions.await(version -> version.phase() != Phase.LOADING, timeout);
     }
 
     /** From now on it holds whole epochs only. */
     public void settled() {
-        settled.complete(null);
+        versions.advance(phase -> Phase.SETTLED);
     }
 
     /** Waits until the table is loaded and has the rest of the epochs that were under way by then; whether it has. */
     public boolean awaitSettled(Duration timeout) {
-        return await(settled, timeout);
+        return versions.await(
+                version -> version.phase().isWhole() || version.phase().hasEnded(), timeout);
     }
 
     /** The last epoch in which its pipeline changed a served table; null if who writes it does not say. */
@@ -331,19 +392,26 @@ public final class ServedTable {
     }
 
     public void setEpoch(@Nullable Long newEpoch) {
-        epoch = newEpoch;
+        if (!Objects.equals(epoch, newEpoch)) {
+            versions.writeRecord(() -> epoch = newEpoch);
+        }
     }
 
     /** The table as it is now. No row is copied. */
     public TableMoment moment() {
-        synchronized (lock) {
-            return new TableMoment(
-                    this,
-                    rows,
-                    rows.snapshot(),
-                    new TableMoment.Status(
-                            generation, feed.sequence(), epoch, state(), settled.isDone() && !endedEarly));
-        }
+        return momentOf(versions.current());
+    }
+
+    private TableMoment momentOf(Version version) {
+        return new TableMoment(
+                this,
+                version.rows(),
+                new TableMoment.Status(
+                        version.generation(),
+                        version.sequence(),
+                        version.epoch(),
+                        stateOf(version),
+                        version.phase().isWhole()));
     }
 
     /**
@@ -379,7 +447,7 @@ public final class ServedTable {
      * @param ends the end of each partition before the pipeline wrote anything
      */
     void beginRefill(String pipeline, Map<Integer, Long> ends) {
-        synchronized (lock) {
+        versions.write(() -> {
             if (isReleased) {
                 return; // it was replaced while the caller asked for the ends, and nothing would discard the refill
             }
@@ -387,24 +455,23 @@ public final class ServedTable {
             refill = refill == null
                     ? new PendingReplacement(pipeline, now, ends, memory.pendingChanges())
                     : refill.again(pipeline, now);
-        }
+        });
     }
 
     /** Begins a refill that lasts until {@link ServedTables#holdOnly} ends it. */
     void hold(String pipeline, Map<Integer, Long> ends) {
-        synchronized (lock) {
+        versions.write(() -> {
             beginRefill(pipeline, ends);
             if (refill != null) {
                 refill.hold();
             }
-        }
+        });
     }
 
     /** See {@link ServedTables#holdOnly}. */
     public boolean isHeld() {
-        synchronized (lock) {
-            return refill != null && refill.isHeld();
-        }
+        TableVersions.Refill running = versions.lastPublished().refill();
+        return running != null && running.isHeld();
     }
 
     /**
@@ -413,9 +480,9 @@ public final class ServedTable {
      * @param sinceMillis which refill is meant, as {@link #state} says; nothing happens if another has begun
      */
     public void endRefill(long sinceMillis) {
-        synchronized (lock) {
+        versions.write(() -> {
             PendingReplacement done = refill;
-            if (done == null || done.sinceMillis() != sinceMillis || hasEnded) {
+            if (done == null || done.sinceMillis() != sinceMillis || hasEnded()) {
                 return;
             }
             refill = null;
@@ -431,7 +498,7 @@ public final class ServedTable {
             if (feed.sequence() != before) {
                 generation = feed.sequence();
             }
-        }
+        });
     }
 
     private Write decodeAgain(TableRecord record) {
@@ -443,32 +510,24 @@ public final class ServedTable {
     }
 
     public TableState state() {
+        return stateOf(versions.lastPublished());
+    }
+
+    private TableState stateOf(Version version) {
         TableState paused = pause.state();
         String problem = paused == null ? null : paused.problem();
-        synchronized (lock) {
-            if (!loaded.isDone()) {
-                return new TableState(TableState.Word.LOADING, registeredMillis, null, problem);
-            } else if (refill != null) {
-                return new TableState(TableState.Word.CATCHING_UP, refill.sinceMillis(), refill.pipeline(), problem);
-            }
-            return paused != null ? paused : new TableState(TableState.Word.CURRENT, registeredMillis, null, null);
+        TableVersions.Refill running = version.refill();
+        if (version.phase() == Phase.LOADING) {
+            return new TableState(TableState.Word.LOADING, registeredMillis, null, problem);
+        } else if (running != null) {
+            return new TableState(TableState.Word.CATCHING_UP, running.sinceMillis(), running.pipeline(), problem);
         }
+        return paused != null ? paused : new TableState(TableState.Word.CURRENT, registeredMillis, null, null);
     }
 
     /** The row with these key values, given as text in the order of the primary key. */
     public @Nullable StoredRow get(List<String> keyParts) {
-        RowKey key = RowKey.of(keyParts);
-        Supplier<Optional<StoredRow>> search;
-        synchronized (lock) {
-            search = rows.lookUp(key, row -> StoredRow.of(row, descriptor));
-        }
-        return search.get().orElse(null);
-    }
-
-    Supplier<Optional<Row>> lookUp(RowTable store, RowKey key, RowSnapshot earlier) {
-        synchronized (lock) {
-            return store.lookUp(key, earlier);
-        }
+        return moment().get(keyParts);
     }
 
     /** How many rows filters, orders and SQL scans have looked at. An index keeps it low. */
@@ -496,36 +555,35 @@ public final class ServedTable {
     }
 
     Snapshot listen(TableChange.Listener listener, long known, RowCondition wanted) {
-        synchronized (lock) {
+        return versions.exclusively(() -> {
             feed.listeners().add(listener, wanted);
             return new Snapshot(moment(), feed.after(known));
-        }
+        });
     }
 
     /** See {@link ChangeRouter#narrow}. */
     void narrow(TableChange.Listener listener, Set<List<@Nullable String>> keys) {
-        synchronized (lock) {
-            feed.listeners().narrow(listener, keys);
-        }
+        versions.write(() -> feed.listeners().narrow(listener, keys));
     }
 
     public void unlisten(TableChange.Listener listener) {
-        synchronized (lock) {
-            feed.listeners().remove(listener);
-        }
+        versions.write(() -> feed.listeners().remove(listener));
     }
 
     public Counts counts() {
-        synchronized (lock) {
-            return new Counts(rows.size(), rows.jsonBytes(), rows.heapBytes(), feed.count(), malformed, lastMalformed);
-        }
+        Version now = versions.current();
+        return new Counts(
+                now.rows().size(),
+                now.rows().jsonBytes(),
+                now.rows().heapBytes(),
+                now.totals().changes(),
+                now.totals().malformed(),
+                now.totals().lastMalformed());
     }
 
     /** The number of the newest change; it moves when the table does. */
     public long sequence() {
-        synchronized (lock) {
-            return feed.sequence();
-        }
+        return versions.current().sequence();
     }
 
     /** The key of a row as {@link TableChange#key} has it. */

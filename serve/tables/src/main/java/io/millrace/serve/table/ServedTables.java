@@ -2,16 +2,17 @@ package io.millrace.serve.table;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.ServedIndex;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,8 @@ public final class ServedTables {
     private final ConcurrentSkipListMap<String, ServedTable> tables = new ConcurrentSkipListMap<>();
     private final Map<String, CompletableFuture<Void>> withheld = new ConcurrentHashMap<>();
     private final TableTopics topics;
-    private final Object rowsLock = new Object();
+    private final Object publication = new Object();
+    private final AtomicLong revision = new AtomicLong();
     private final DiskPause pause = new DiskPause();
 
     private volatile ReadPoints readPoints = this::present;
@@ -39,6 +41,8 @@ public final class ServedTables {
 
     private volatile RowPolicies policies = RowPolicies.NONE;
     private volatile ColumnTypes types = ColumnTypes.DEFAULT;
+    private volatile Map<String, List<ServedIndex>> createdIndexes = Map.of();
+    private TableIndexes.Compiler indexCompiler = TableIndexes.Compiler.COLUMNS;
 
     public ServedTables(TableTopics topics) {
         this.topics = topics;
@@ -55,6 +59,7 @@ public final class ServedTables {
             return new ReadPoint(Map.of(), List.of());
         }
         wanted.forEach(this::requireShown);
+        wanted.forEach(ServedTable::awaitRevealed);
         ReadPoint point = readPoints.read(wanted, includeAcknowledged);
         wanted.forEach(this::requireShown);
         return new ReadPoint(point.moments(), withLagWarnings(point.warnings(), wanted));
@@ -88,6 +93,7 @@ public final class ServedTables {
 
     /** See {@link ReadPoints#hold}. */
     public HeldPoint hold(List<ServedTable> first, boolean includeAcknowledged) {
+        first.forEach(ServedTable::awaitRevealed);
         return readPoints.hold(
                 all().stream()
                         .filter(table ->
@@ -189,6 +195,7 @@ public final class ServedTables {
         }
         ServedTable table = newTable(descriptor);
         tables.put(descriptor.name(), table);
+        revision.incrementAndGet();
         topics.follow(table);
         return table;
     }
@@ -209,6 +216,7 @@ public final class ServedTables {
         if (old.equals(tables.get(descriptor.name()))) {
             ServedTable table = newTable(descriptor);
             tables.put(descriptor.name(), table);
+            revision.incrementAndGet();
             old.end();
             topics.unfollow(old);
             topics.follow(table);
@@ -219,6 +227,7 @@ public final class ServedTables {
     public synchronized void remove(String name) {
         ServedTable table = tables.remove(name);
         if (table != null) {
+            revision.incrementAndGet();
             table.end();
             topics.unfollow(table);
         }
@@ -266,7 +275,8 @@ public final class ServedTables {
     /** Any record of a held topic may be a partial result. */
     private ServedTable newTable(TableDescriptor descriptor) {
         policies = policies.covering(descriptor);
-        ServedTable table = new ServedTable(descriptor, rowsLock, topics, pause, this::reload, this::types);
+        ServedTable table = new ServedTable(descriptor, publication, topics, pause, this::reload, this::types);
+        declareIndexes(table);
         String writer = heldWriters.get(descriptor.topic());
         if (writer != null) {
             table.hold(writer, Map.of());
@@ -309,6 +319,33 @@ public final class ServedTables {
         policies = all;
     }
 
+    /** By table, those of {@code CREATE INDEX}. The others are in the descriptors. */
+    public Map<String, List<ServedIndex>> createdIndexes() {
+        return createdIndexes;
+    }
+
+    /** Also compiles all expressions again, whose functions may have changed. */
+    public synchronized void setCreatedIndexes(Map<String, List<ServedIndex>> byTable) {
+        createdIndexes = Map.copyOf(byTable);
+        tables.values().forEach(this::declareIndexes);
+        revision.incrementAndGet();
+    }
+
+    public synchronized void setIndexCompiler(TableIndexes.Compiler compiler) {
+        indexCompiler = compiler;
+        tables.values().forEach(this::declareIndexes);
+        revision.incrementAndGet();
+    }
+
+    private void declareIndexes(ServedTable table) {
+        table.indexes().declare(createdIndexes.getOrDefault(table.descriptor().name(), List.of()), indexCompiler);
+    }
+
+    /** Rises after a table or an index has come or gone. */
+    public long revision() {
+        return revision.get();
+    }
+
     public ColumnTypes types() {
         return types;
     }
@@ -328,11 +365,7 @@ public final class ServedTables {
 
     /** Tables by name as they are now, between two epochs. No row is copied. */
     public Map<String, TableMoment> moment(Collection<ServedTable> wanted) {
-        Map<String, TableMoment> moment = new LinkedHashMap<>();
-        synchronized (rowsLock) {
-            wanted.forEach(table -> moment.put(table.descriptor().name(), table.moment()));
-        }
-        return moment;
+        return ServedTable.moments(wanted);
     }
 
     public List<String> names() {

@@ -4,7 +4,6 @@ import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.serve.store.RowLayout;
-import io.millrace.serve.store.SortKey;
 import io.millrace.serve.store.ValueType;
 import java.util.HashSet;
 import java.util.List;
@@ -132,12 +131,7 @@ public record TableDescriptor(
                         .map(column -> ValueType.of(column.type()))
                         .toList(),
                 columns.size(),
-                primaryKey.stream().map(names::indexOf).toList(),
-                indexes.stream()
-                        .map(index -> index.terms().stream()
-                                .map(term -> new SortKey(names.indexOf(term.column()), term.descending(), false))
-                                .toList())
-                        .toList());
+                primaryKey.stream().map(names::indexOf).toList());
     }
 
     public boolean appendOnly() {

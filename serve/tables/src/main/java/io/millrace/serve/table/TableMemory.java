@@ -17,7 +17,7 @@ public final class TableMemory {
     private static final int ROW_OVERHEAD_BYTES = 64;
 
     private final ServedTable table;
-    private final Object lock;
+    private final TableVersions versions;
     private final DiskPause pause;
     private volatile MemoryBudget budget = MemoryBudget.ofProcess();
 
@@ -29,9 +29,9 @@ public final class TableMemory {
     /** Guarded by the lock. */
     private long grownBytes;
 
-    TableMemory(ServedTable table, Object lock, DiskPause pause) {
+    TableMemory(ServedTable table, TableVersions versions, DiskPause pause) {
         this.table = table;
-        this.lock = lock;
+        this.versions = versions;
         this.pause = pause;
     }
 
@@ -85,13 +85,9 @@ public final class TableMemory {
         RowTable rows = table.store();
         try {
             fit(rows);
-            synchronized (lock) {
-                rows.compactOnDisk();
-            }
+            versions.write(() -> rows.compactOnDisk());
         } catch (UnreadableRowsException e) {
-            synchronized (lock) {
-                rows.fail(e);
-            }
+            versions.write(() -> rows.fail(e));
         }
     }
 
@@ -99,7 +95,7 @@ public final class TableMemory {
     public void fit(RowTable rows) throws IOException {
         Spiller own = spiller;
         if (own != null) {
-            own.fit(rows, lock);
+            own.fit(rows, versions);
         }
     }
 }

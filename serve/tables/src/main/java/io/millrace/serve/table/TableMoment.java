@@ -2,10 +2,12 @@ package io.millrace.serve.table;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.serve.store.Index;
+import io.millrace.serve.store.Restriction;
 import io.millrace.serve.store.Row;
+import io.millrace.serve.store.RowCursor;
 import io.millrace.serve.store.RowKey;
 import io.millrace.serve.store.RowSnapshot;
-import io.millrace.serve.store.RowTable;
 import io.millrace.serve.store.Search;
 import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.UnreadableRowsException;
@@ -26,15 +28,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TableMoment {
     private final ServedTable table;
-    private final RowTable store;
+
     private final RowSnapshot rows;
     private final Status status;
 
     record Status(long generation, long sequence, @Nullable Long epoch, TableState state, boolean isSettled) {}
 
-    TableMoment(ServedTable table, RowTable store, RowSnapshot rows, Status status) {
+    TableMoment(ServedTable table, RowSnapshot rows, Status status) {
         this.table = table;
-        this.store = store;
+
         this.rows = rows;
         this.status = status;
     }
@@ -131,7 +133,7 @@ public final class TableMoment {
 
     /** The same rows, known to be whole epochs although the table may not have settled yet. */
     public TableMoment asSettled() {
-        return new TableMoment(table, store, rows, new Status(status.generation(), sequence(), epoch(), state(), true));
+        return new TableMoment(table, rows, new Status(status.generation(), sequence(), epoch(), state(), true));
     }
 
     /** What every answer from these rows has to say. */
@@ -142,16 +144,23 @@ public final class TableMoment {
 
     /** The row with these key values, given as text in the order of the primary key. */
     public @Nullable StoredRow get(List<String> keyParts) {
-        return table.lookUp(store, RowKey.of(keyParts), rows)
-                .get()
-                .map(this::stored)
-                .orElse(null);
+        Row row = rows.find(RowKey.of(keyParts));
+        return row == null ? null : stored(row);
     }
 
     /** Rows by filter and order, see {@link TableQuery}. */
     public QueryResult query(TableQuery query) {
-        Search search = new Search(rows, query.selection(rows.layout(), table.types()));
         String after = query.after();
+        // A look at the first rows is not worth sorting all keys.
+        boolean isPreview = after == null
+                && query.filters().stream().noneMatch(filter -> descriptor()
+                        .primaryKey()
+                        .contains(filter.column().name()))
+                && query.orders().equals(TableQuery.defaultOrders(descriptor()));
+        Search search = new Search(
+                rows,
+                isPreview ? table.indexes().secondary() : indexes(),
+                query.selection(rows.layout(), table.types()));
         if (after != null) {
             search.startAfter(PageToken.read(after, descriptor(), status.generation(), query));
         }
@@ -168,35 +177,44 @@ public final class TableMoment {
 
     /** Passes on every row that the query's filters accept, in no particular order and without a limit. */
     public void forEachMatch(TableQuery query, Consumer<StoredRow> action) {
-        Search search = new Search(rows, query.selection(rows.layout(), table.types()));
-        search.forEachMatch(row -> action.accept(stored(row)));
-        noteVisited(search.visited());
+        RowCursor cursor = cursor(RowCondition.of(query.filters()));
+        for (Row row = cursor.next(); row != null; row = cursor.next()) {
+            action.accept(stored(row));
+        }
+        noteVisited(cursor.visited());
     }
 
-    /** For a scan: the same without rows that an index proves to be outside a selection. It does not serve look-ups by key. */
-    public TableMoment narrowedTo(Selection selection) {
-        Search search = new Search(rows, selection);
-        RowSnapshot fewer = search.narrow();
-        noteVisited(search.visited());
-        return with(fewer);
+    /** Those that a {@link RowCursor} over its {@link #columns} can use. */
+    public List<Index> indexes() {
+        return table.indexes().all();
     }
 
-    /** For scans and queries: only the rows that pass a condition. It does not serve look-ups by key. */
+    /** A condition in terms of its {@link #columns}. */
+    public Restriction restriction(RowCondition condition) {
+        return condition.isAll()
+                ? Restriction.ALL
+                : Restriction.anyOf(condition.alternatives().stream()
+                        .map(filters -> RowFilter.allOf(filters, rows.layout(), table.types()))
+                        .toList());
+    }
+
+    private RowCursor cursor(RowCondition condition) {
+        return new RowCursor(rows, indexes(), Selection.of(restriction(condition)));
+    }
+
+    /** Only the rows that pass a condition. */
     public TableMoment where(RowCondition condition) {
         if (condition.isAll()) {
             return this;
         }
-        List<Search> searches = condition.alternatives().stream()
-                .map(filters ->
-                        new Search(rows, new TableQuery(filters, List.of(), 1).selection(rows.layout(), table.types())))
-                .toList();
-        RowSnapshot fewer = Search.union(rows, searches);
-        searches.forEach(search -> noteVisited(search.visited()));
+        RowCursor cursor = cursor(condition);
+        RowSnapshot fewer = cursor.toSnapshot();
+        noteVisited(cursor.visited());
         return with(fewer);
     }
 
     private TableMoment with(RowSnapshot fewer) {
-        return new TableMoment(table, store, fewer, status);
+        return new TableMoment(table, fewer, status);
     }
 
     private StoredRow stored(Row row) {

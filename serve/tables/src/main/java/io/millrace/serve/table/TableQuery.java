@@ -1,12 +1,11 @@
 package io.millrace.serve.table;
 
 import io.millrace.data.NearestName;
+import io.millrace.serve.store.Attribute;
 import io.millrace.serve.store.RowLayout;
 import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.SortKey;
-import io.millrace.serve.store.ValueType;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,24 +73,22 @@ public record TableQuery(
 
     /** The same in terms of the table's stored columns. */
     Selection selection(RowLayout layout, ColumnTypes types) {
-        Map<Integer, Object> equalities = new HashMap<>();
-        List<Selection.Condition> conditions = new ArrayList<>();
-        for (RowFilter filter : filters) {
-            int column = layout.names().indexOf(filter.column().name());
-            ValueType type = layout.types().get(column);
-            Object cell = filter.comparison() == RowFilter.Comparison.EQ ? filter.cell(type) : null;
-            if (cell == null || equalities.putIfAbsent(column, cell) != null) {
-                conditions.add(new Selection.Condition(column, filter.test(type, types)));
-            }
-        }
         List<SortKey> order = orders.stream()
-                .map(term -> new SortKey(
-                        layout.names().indexOf(term.column().name()),
-                        term.descending(),
-                        false,
-                        types.sortKeys(term.column()).orElse(null)))
+                .map(term -> new SortKey(sortedBy(term.column(), layout, types), term.descending(), false))
                 .toList();
-        return new Selection(equalities, conditions, order, limit);
+        return new Selection(RowFilter.allOf(filters, layout, types), order, limit);
+    }
+
+    private static Attribute sortedBy(TableColumn column, RowLayout layout, ColumnTypes types) {
+        Attribute stored = layout.column(layout.names().indexOf(column.name()));
+        return types.sortKeys(column)
+                .map(collation -> Attribute.computed("collated " + stored, stored.type(), row -> {
+                    Object cell = row.cell(stored.column());
+                    return cell == null
+                            ? null
+                            : stored.type().parse(collation.apply(stored.type().text(cell)));
+                }))
+                .orElse(stored);
     }
 
     private static List<RowOrder> parseOrders(TableDescriptor table, String value) {

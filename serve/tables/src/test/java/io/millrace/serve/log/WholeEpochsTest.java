@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.TableChange;
 import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableCommit;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
@@ -15,16 +17,21 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -174,6 +181,71 @@ class WholeEpochsTest implements TableTopics {
         expected.forEach((moment, rows) ->
                 assertThat(rows(Map.of("a", moment.getNow(null)))).isEqualTo(rows));
         assertThat(rows(tables.moment(tables.all()))).isEqualTo(Set.copyOf(model.values()));
+    }
+
+    @Test
+    void aWriterInTheMiddleOfACommitHoldsUpNoReaderAndNoOtherTable() throws Exception {
+        ServedTable table = tables.find("a").orElseThrow();
+        arrive("a", 0, "{\"k\":0}", "none");
+        Queue<TableChange> changes = new ConcurrentLinkedQueue<>();
+        table.listen(changes::add);
+        CompletableFuture<Void> parked = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<Void>().orTimeout(1, TimeUnit.MINUTES);
+        TableCommit commit = new TableCommit(
+                EpochHeader.decode(bytes("w 7")), List.of(new TableCommit.Topic("a", "", new long[] {1})), () -> {
+                    table.apply(new TableRecord(bytes("{\"k\":0}"), null, 0, 0, 1));
+                    table.apply(new TableRecord(bytes("{\"k\":3}"), bytes("{\"k\":3}"), 0, 0, 2));
+                    parked.complete(null);
+                    resumed.join();
+                    return Collections.emptyIterator();
+                });
+        CompletableFuture<Boolean> applied =
+                CompletableFuture.supplyAsync(() -> epochs.applyIfNext(commit), task -> new Thread(task).start());
+        parked.get(1, TimeUnit.MINUTES);
+
+        assertThat(table.get(List.of("0"))).isNotNull();
+        assertThat(table.get(List.of("3"))).isNull();
+        assertThat(table.counts().rows()).isOne();
+        assertThat(table.momentAt(Map.of(0, 1L)).getNow(null).epoch()).isNull();
+        arrive("b", 5, "{\"k\":5}", "none");
+        assertThat(epochs.applyIfNext(new TableCommit(
+                        EpochHeader.decode(bytes("v 1")),
+                        List.of(new TableCommit.Topic("b", "", new long[] {0, 0, 2})),
+                        List.of())))
+                .isTrue();
+        assertThat(rows(tables.read(tables.all(), false).moments())).containsOnly("{\"k\":0}", "{\"k\":5}");
+        CompletableFuture<Void> told = new CompletableFuture<>();
+        assertThat(table.isCommitted(changes.element(), () -> told.complete(null)))
+                .as("a stream holds the change back")
+                .isFalse();
+
+        resumed.complete(null);
+        assertThat(applied.get()).isTrue();
+        assertThat(told).isDone();
+        assertThat(rows(tables.moment(tables.all()))).containsOnly("{\"k\":3}", "{\"k\":5}");
+    }
+
+    @Test
+    void aLookupAgreesWithItsMomentWhileTheWriterRuns() throws Exception {
+        ServedTable table = tables.find("a").orElseThrow();
+        int keys = 20_000;
+        // Each epoch deletes an eighth of the keys, and writes the others.
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> LongStream.range(0, 20)
+                        .forEach(epoch -> ServedTable.commit(List.of(table), () -> {
+                            table.setEpoch(epoch);
+                            for (int key = 0; key < keys; key++) {
+                                byte[] row = bytes("{\"k\":" + key + "}");
+                                table.apply(new TableRecord(row, (key + epoch) % 8 == 0 ? null : row, 0, 0, 0));
+                            }
+                        })),
+                task -> new Thread(task).start());
+        for (int key = 0; !writer.isDone(); key = (key + 7919) % keys) {
+            TableMoment moment = table.moment();
+            assertThat(moment.get(List.of("" + key)) != null)
+                    .isEqualTo(moment.epoch() != null && (key + moment.epoch()) % 8 != 0);
+        }
+        writer.get();
     }
 
     @Test

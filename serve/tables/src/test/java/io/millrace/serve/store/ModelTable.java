@@ -11,16 +11,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A table with tiny segments, and a plain map that says what it should hold. */
 final class ModelTable {
     static final int SEGMENT_ROWS = 32;
-    static final List<List<SortKey>> INDEXES = List.of(
-            List.of(new SortKey(1, false, false)),
-            List.of(new SortKey(2, true, false), new SortKey(3, false, false)),
-            List.of(new SortKey(3, false, false), new SortKey(2, true, false), new SortKey(1, false, false)));
+    static final Spiller.Guard UNLOCKED = Supplier::get;
+    private static final RowLayout LAYOUT = codec(true).layout();
+
+    /** By the position of a value of {@link Expected}; the last one is computed. */
+    static final List<Attribute> ATTRIBUTES = List.of(
+            LAYOUT.column(0),
+            LAYOUT.column(1),
+            LAYOUT.column(2),
+            LAYOUT.column(3),
+            Attribute.computed(
+                    "abs(rank)",
+                    LAYOUT.types().get(3),
+                    row -> row.cell(3) instanceof Long rank ? (Object) Math.abs(rank) : null));
+
+    static final List<Index> INDEXES = List.of(index(1), index(-2, 3), index(3, -2, 1), index(4, 0), index(0));
 
     final RowCodec codec;
     RowTable rows;
@@ -44,6 +57,13 @@ final class ModelTable {
 
     /** @param values the id, a country, a revenue and a rank */
     record Expected(List<@Nullable Object> values, RowOrigin origin) {
+        @Nullable
+        Object value(int attribute) {
+            return attribute < 4
+                    ? values.get(attribute)
+                    : values.get(3) instanceof Long rank ? (Object) Math.abs(rank) : null;
+        }
+
         String json() {
             return "{\"id\":%s,\"country\":%s,\"revenue\":%s,\"rank\":%s}"
                     .formatted(
@@ -54,9 +74,9 @@ final class ModelTable {
         }
     }
 
-    ModelTable(long seed, boolean isKeyed, List<List<SortKey>> indexes, int segmentRows) {
+    ModelTable(long seed, boolean isKeyed, int segmentRows) {
         this.random = new Random(seed);
-        this.codec = codec(isKeyed, indexes);
+        this.codec = codec(isKeyed);
         this.rows = new RowTable(codec, segmentRows);
     }
 
@@ -69,19 +89,19 @@ final class ModelTable {
     private void evict() throws IOException {
         if (eviction != Eviction.NONE) {
             rows.compactOnDisk();
-            Spiller.spill(folder, rows, this, eviction == Eviction.SOME ? 1 : Long.MAX_VALUE);
+            Spiller.spill(folder, rows, UNLOCKED, eviction == Eviction.SOME ? 1 : Long.MAX_VALUE);
+            folder.spillIndexes(rows.snapshot());
         }
     }
 
-    static RowCodec codec(boolean isKeyed, List<List<SortKey>> indexes) {
+    static RowCodec codec(boolean isKeyed) {
         return new RowCodec(new RowLayout(
                 List.of("id", "country", "revenue", "rank"),
                 Stream.of("BIGINT", "STRING", "DECIMAL(38, 2)", "INT")
                         .map(ValueType::of)
                         .toList(),
                 4,
-                isKeyed ? List.of(0) : List.of(),
-                indexes));
+                isKeyed ? List.of(0) : List.of()));
     }
 
     /** A value of a column other than the id, with many ties. */
@@ -150,5 +170,14 @@ final class ModelTable {
 
     static String json(Row row) {
         return new String(row.json(), UTF_8);
+    }
+
+    /** @param attributes negative for a descending term */
+    private static Index index(int... attributes) {
+        return new Index(
+                Arrays.toString(attributes),
+                IntStream.of(attributes)
+                        .mapToObj(each -> new SortKey(ATTRIBUTES.get(Math.abs(each)), each < 0))
+                        .toList());
     }
 }

@@ -17,8 +17,7 @@ class RowCodecTest {
                     .map(ValueType::of)
                     .toList(),
             7,
-            List.of(0, 7),
-            List.of()));
+            List.of(0, 7)));
 
     @Test
     void theShortcutForPlainRowsAgreesWithTheGeneralParser() throws IOException {

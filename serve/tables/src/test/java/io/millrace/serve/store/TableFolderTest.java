@@ -62,7 +62,7 @@ class TableFolderTest {
     @Test
     void aKillAtAnyStepLeavesTheOldCheckpointOrTheNewOne() throws IOException {
         for (boolean isKeyed : List.of(true, false)) {
-            ModelTable table = new ModelTable(3, isKeyed, ModelTable.INDEXES, ModelTable.SEGMENT_ROWS);
+            ModelTable table = new ModelTable(3, isKeyed, ModelTable.SEGMENT_ROWS);
             Path path = root.resolve("keyed-" + isKeyed);
             Map<Long, List<String>> expected = new HashMap<>();
             long[] newest = {-1};
@@ -82,7 +82,7 @@ class TableFolderTest {
                 if (!isKeyed) {
                     folder.spill(table.rows.snapshot());
                 } else {
-                    Spiller.spill(folder, table.rows, this, 10_000);
+                    Spiller.spill(folder, table.rows, ModelTable.UNLOCKED, 10_000);
                 }
                 expected.put(round, table.expected());
                 folder.save(checkpoint(round), table.rows.snapshot());
@@ -110,7 +110,7 @@ class TableFolderTest {
 
     @Test
     void aRestoredTableTakesChangesAndWritesOnlyNewSegments() throws IOException {
-        ModelTable table = new ModelTable(4, true, ModelTable.INDEXES, ModelTable.SEGMENT_ROWS);
+        ModelTable table = new ModelTable(4, true, ModelTable.SEGMENT_ROWS);
         table.change(900);
         open(root, table.codec).save(checkpoint(1), table.rows.snapshot());
         TableFolder folder = open(root, table.codec);
@@ -134,14 +134,14 @@ class TableFolderTest {
     @ParameterizedTest
     @EnumSource
     void aTableIsExactAcrossRestarts(Eviction eviction) throws IOException {
-        ModelTable table = new ModelTable(7, true, ModelTable.INDEXES, ModelTable.SEGMENT_ROWS);
+        ModelTable table = new ModelTable(7, true, ModelTable.SEGMENT_ROWS);
         TableFolder folder = open(root, table.codec);
         for (int restart = 0; restart < 6; restart++) {
             table.evicting(eviction, folder).change(250);
             folder.save(checkpoint(restart), table.rows.snapshot());
             TableFolder next = open(root, table.codec);
             // Every third process has less memory than the one before.
-            TableFolder.Limiter none = rows -> Spiller.spill(next, rows, this, Long.MAX_VALUE);
+            TableFolder.Limiter none = rows -> Spiller.spill(next, rows, ModelTable.UNLOCKED, Long.MAX_VALUE);
             table.rows = next.restore(ANY, restart % 3 == 2 ? none : UNLIMITED).rows();
             folder = next;
             assertThat(ModelTable.contents(table.rows.snapshot())).isEqualTo(table.expected());
@@ -150,7 +150,7 @@ class TableFolderTest {
 
     @Test
     void aRestartAndTheNextCheckpointReadNoFileOfColdRows() throws IOException {
-        ModelTable table = new ModelTable(8, true, ModelTable.INDEXES, ModelTable.SEGMENT_ROWS);
+        ModelTable table = new ModelTable(8, true, ModelTable.SEGMENT_ROWS);
         TableFolder first = open(root, table.codec);
         table.evicting(Eviction.EVERYTHING, first).change(300);
         first.save(checkpoint(1), table.rows.snapshot());
@@ -173,8 +173,7 @@ class TableFolderTest {
     @Test
     void formatVersion3StillOpens() throws Exception {
         RowTable rows = restoreCopy(
-                        Path.of(getClass().getResource("checkpoint-3").toURI()),
-                        ModelTable.codec(true, ModelTable.INDEXES))
+                        Path.of(getClass().getResource("checkpoint-3").toURI()), ModelTable.codec(true))
                 .rows();
 
         assertThat(ModelTable.json(rows.get(ModelTable.key(3))))
@@ -184,8 +183,7 @@ class TableFolderTest {
     @Test
     void formatVersion2StillOpens() throws Exception {
         RowTable rows = restoreCopy(
-                        Path.of(getClass().getResource("checkpoint-2").toURI()),
-                        ModelTable.codec(true, ModelTable.INDEXES))
+                        Path.of(getClass().getResource("checkpoint-2").toURI()), ModelTable.codec(true))
                 .rows();
 
         assertThat(rows.size()).isEqualTo(3);
@@ -196,7 +194,7 @@ class TableFolderTest {
 
     @Test
     void damageToAnyFileIsNoticed() throws IOException {
-        ModelTable table = new ModelTable(5, true, ModelTable.INDEXES, ModelTable.SEGMENT_ROWS);
+        ModelTable table = new ModelTable(5, true, ModelTable.SEGMENT_ROWS);
         table.change(200);
         open(root, table.codec).save(checkpoint(1), table.rows.snapshot());
         Random random = new Random(5);
@@ -214,14 +212,13 @@ class TableFolderTest {
             }
             Files.write(file, intact);
         }
-        assertThatThrownBy(() ->
-                        open(root, ModelTable.codec(false, ModelTable.INDEXES)).restore(ANY, UNLIMITED))
+        assertThatThrownBy(() -> open(root, ModelTable.codec(false)).restore(ANY, UNLIMITED))
                 .hasMessageContaining("another key");
     }
 
     @Test
     void anAppendOnlyTableKeepsItsOlderRowsOnDiskOnly() throws IOException {
-        ModelTable table = new ModelTable(6, false, List.of(), 1_000);
+        ModelTable table = new ModelTable(6, false, 1_000);
         TableFolder folder = open(root, table.codec);
         for (long id = 0; id < 20_001; id++) {
             table.put(id, 1_000);
@@ -247,15 +244,16 @@ class TableFolderTest {
 
     @Test
     void formatVersion1StillOpens() throws Exception {
-        RowCodec codec = ModelTable.codec(true, ModelTable.INDEXES);
+        RowCodec codec = ModelTable.codec(true);
         RowTable rows = restoreCopy(
                         Path.of(getClass().getResource("checkpoint-1").toURI()), codec)
                 .rows();
         assertThat(rows.size()).isEqualTo(3);
         assertThat(ModelTable.json(rows.get(ModelTable.key(2))))
                 .isEqualTo("{\"id\":2,\"country\":\"Perú\",\"revenue\":-20.50,\"rank\":null}");
-        Selection best = new Selection(Map.of(), List.of(), List.of(new SortKey(2, true, false)), 1);
-        assertThat(new Search(rows.snapshot(), best).top(ModelTable::json))
+        Selection best =
+                new Selection(Restriction.ALL, List.of(new SortKey(ModelTable.ATTRIBUTES.get(2), true, false)), 1);
+        assertThat(new Search(rows.snapshot(), ModelTable.INDEXES, best).top(ModelTable::json))
                 .containsExactly("{\"revenue\": 99, \"id\": 3}");
     }
 

@@ -43,7 +43,7 @@ final class AlterParser {
                         at,
                         table,
                         isConditional,
-                        false,
+                        null,
                         changed -> actions.forEach(each -> each.accept(changed)),
                         parts.notices);
     }

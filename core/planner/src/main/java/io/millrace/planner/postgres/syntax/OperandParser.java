@@ -16,7 +16,10 @@ final class OperandParser {
             "current_time",
             "localtime",
             "current_user",
-            "session_user");
+            "session_user",
+            "current_role",
+            "current_schema",
+            "current_catalog");
     private static final Set<String> UNITS = Set.of("year", "month", "day", "hour", "minute", "second");
 
     /** Those whose names can have several words or a precision before the string of a literal. */
@@ -86,7 +89,9 @@ final class OperandParser {
             return listUntil(")", "row", start);
         } else if (token.kind() == Token.Kind.WORD && SESSION_VALUES.contains(token.text())) {
             Expr call = expressions.call(start, in.take().text());
-            if (!in.is("(") || !token.text().endsWith("timestamp")) {
+            if ((token.is("current_schema") && in.accept("(", ")"))
+                    || !in.is("(")
+                    || !token.text().endsWith("timestamp")) {
                 return call;
             }
             List<Integer> digits = List.of(in.inParentheses(in::integer));

@@ -9,6 +9,15 @@ public final class Refusal extends RuntimeException {
     private final transient Span at;
     private final @Nullable String hint;
 
+    private @Nullable Missing missing;
+
+    /** What a name was expected to be. Clients know these errors by codes of their own. */
+    public enum Missing {
+        TABLE,
+        COLUMN,
+        FUNCTION
+    }
+
     Refusal(Span at, String reason, @Nullable String hint) {
         super(reason);
         this.at = at;
@@ -21,5 +30,15 @@ public final class Refusal extends RuntimeException {
 
     public @Nullable String hint() {
         return hint;
+    }
+
+    public Refusal lacking(Missing what) {
+        missing = what;
+        return this;
+    }
+
+    /** Null unless it is about an unknown name. */
+    public @Nullable Missing missing() {
+        return missing;
     }
 }

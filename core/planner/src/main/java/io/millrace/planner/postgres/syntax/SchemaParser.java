@@ -3,6 +3,7 @@ package io.millrace.planner.postgres.syntax;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses a {@link SchemaStatement}, and refuses procedural code by name. */
@@ -71,7 +72,7 @@ public final class SchemaParser {
         } else if (in.is("alter", "index")) {
             throw at.unsupported(
                     "Renaming an index",
-                    "For a unique one, write ALTER TABLE … RENAME CONSTRAINT. Others are not built.");
+                    "For a unique one, write ALTER TABLE … RENAME CONSTRAINT. Drop any other, and create it again.");
         } else if (in.accept("alter", "sequence")) {
             boolean isConditional = in.accept("if", "exists");
             return new SchemaStatement.AlterSequence(in.peek().at(), name(), isConditional, SequenceOptions.parse(in));
@@ -145,11 +146,8 @@ public final class SchemaParser {
             }
         } else if (in.isAny("extension", "statistics")) {
             return skipped(); // a function or type that is missing is reported where it is used
-        } else if (in.is("index")) {
-            return skipped(new Notice(
-                    at,
-                    "No index is built",
-                    "Views need none. To read by these columns, give a materialized view WITH (indexes = 'column')."));
+        } else if (in.accept("index")) {
+            return plainIndex(at);
         } else if (in.accept("unique", "index")) {
             return uniqueIndex();
         } else if (in.accept("sequence")) {
@@ -163,17 +161,40 @@ public final class SchemaParser {
         return null;
     }
 
-    private SchemaStatement uniqueIndex() {
+    /** Empty if its method is not an ordered one. */
+    private Optional<IndexDefinition> index(TableParser parts) {
         var unused = in.accept("concurrently");
         boolean isConditional = in.accept("if", "not", "exists");
         String name = in.is("on") ? "" : in.identifier();
         in.expect("on");
         unused = in.accept("only");
         Span at = in.peek().at();
-        String tableName = name();
-        unused = in.accept("using", "btree");
+        String table = name();
+        return in.accept("using") && Stream.of("btree", "hash", "brin").noneMatch(in::accept)
+                ? Optional.empty()
+                : Optional.of(new IndexDefinition(at, name, table, parts.orderedKeys(), isConditional));
+    }
+
+    /** No result depends on it, so a dump can have any. It has all rows and needs no further columns, so the clauses after its keys have no effect. */
+    private SchemaStatement plainIndex(Span at) {
         TableParser parts = new TableParser(in);
-        List<Clause> keys = parts.indexKeys();
+        try {
+            IndexDefinition index =
+                    index(parts).orElseThrow(() -> at.error("Only btree, hash and brin indexes are supported", null));
+            in.rewind(tokens.size());
+            return new SchemaStatement.CreateIndex(index, parts.notices);
+        } catch (Refusal e) {
+            return skipped(new Notice(e.at(), "No index is built", e.getMessage() + "."));
+        }
+    }
+
+    private SchemaStatement uniqueIndex() {
+        TableParser parts = new TableParser(in);
+        IndexDefinition ordered = index(parts).orElseThrow(() -> in.unexpected("btree"));
+        Span at = ordered.at();
+        String name = ordered.name();
+        List<Clause> keys =
+                ordered.keys().stream().map(IndexDefinition.Key::value).toList();
         parts.indexParameters();
         TableConstraint.Kind kind = parts.uniqueness();
         parts.indexParameters();
@@ -181,11 +202,11 @@ public final class SchemaParser {
                 at, name, kind, keys, in.accept("where") ? parts.expression() : Clause.NONE, Clause.NONE, true);
         return new SchemaStatement.AlterTable(
                 at,
-                tableName,
+                ordered.table(),
                 false,
-                true,
+                ordered,
                 table -> {
-                    if (!isConditional || table.findConstraint(name).isEmpty()) {
+                    if (!ordered.isConditional() || table.findConstraint(name).isEmpty()) {
                         table.add(name.isEmpty() ? index.named(table.freeName(index, "idx")) : index);
                     }
                 },

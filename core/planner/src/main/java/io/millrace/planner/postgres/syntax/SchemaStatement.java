@@ -2,6 +2,7 @@ package io.millrace.planner.postgres.syntax;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A statement that migrations and {@code pg_dump} write around {@code CREATE TABLE}. None of them becomes part of a plan. */
 public sealed interface SchemaStatement {
@@ -12,13 +13,14 @@ public sealed interface SchemaStatement {
     /**
      * {@code ALTER TABLE}, or {@code CREATE UNIQUE INDEX}.
      *
+     * @param index null unless it creates one
      * @param change throws a {@link Refusal} if it does not fit the table
      */
     record AlterTable(
             Span at,
             String table,
             boolean isConditional,
-            boolean isIndex,
+            @Nullable IndexDefinition index,
             Consumer<TableDefinition> change,
             List<Notice> notices)
             implements SchemaStatement {
@@ -26,10 +28,12 @@ public sealed interface SchemaStatement {
         public Notice asIndexOfView() {
             return new Notice(
                     at,
-                    "A unique index on a materialized view is neither built nor enforced",
-                    "The view is maintained without it.");
+                    "A unique index on a materialized view is built, but does not refuse duplicates",
+                    "Leave out UNIQUE to accept that without a warning.");
         }
     }
+
+    record CreateIndex(IndexDefinition index, List<Notice> notices) implements SchemaStatement {}
 
     record CreateSequence(Span at, String name, boolean isConditional, SequenceOptions options)
             implements SchemaStatement {}

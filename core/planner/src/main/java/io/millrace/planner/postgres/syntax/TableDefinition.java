@@ -1,9 +1,11 @@
 package io.millrace.planner.postgres.syntax;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -219,6 +221,16 @@ public final class TableDefinition {
         constraints.replaceAll(each -> each.withColumnRenamed(column.name, to));
         columns.forEach(each -> each.computed = each.computed.renamed(column.name, to));
         column.name = to;
+    }
+
+    /** Applies a change, and returns the new name of each column that is left, by its old one. */
+    public Map<String, String> alter(Consumer<TableDefinition> change) {
+        Map<String, ColumnDefinition> before = new HashMap<>();
+        columns.forEach(column -> before.put(column.name, column));
+        change.accept(this);
+        before.values().retainAll(columns);
+        return before.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, column -> column.getValue().name));
     }
 
     /** Gives a table that has neither a primary key nor a connector the hidden key, which makes it editable. */

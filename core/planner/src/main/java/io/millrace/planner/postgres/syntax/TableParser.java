@@ -319,12 +319,17 @@ final class TableParser {
 
     /** The operator class and the order of a key do not change which values are equal. */
     List<Clause> indexKeys() {
+        return orderedKeys().stream().map(IndexDefinition.Key::value).toList();
+    }
+
+    List<IndexDefinition.Key> orderedKeys() {
         in.refuse("using", "USING INDEX", "List the columns.");
         return in.inParentheses(() -> in.list(() -> {
             Clause key = before("collate");
             var unused = collation();
-            skipUntil(",", ")");
-            return key;
+            return new IndexDefinition.Key(
+                    key,
+                    Clause.read(in, () -> skipUntil(",", ")")).tokens().stream().anyMatch(token -> token.is("desc")));
         }));
     }
 

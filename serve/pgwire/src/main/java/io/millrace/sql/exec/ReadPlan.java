@@ -1,0 +1,194 @@
+package io.millrace.sql.exec;
+
+import static io.millrace.optimizer.logical.Lists.zip;
+import static io.millrace.optimizer.logical.Scalars.references;
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.optimizer.Optimizer;
+import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.PlanningException;
+import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.optimizer.logical.Scalars;
+import io.millrace.optimizer.logical.ScanNode;
+import io.millrace.optimizer.type.NamedType;
+import io.millrace.plan.expression.Expression;
+import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.planner.postgres.BoundRead;
+import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.value.Type;
+import io.millrace.serve.store.Attribute;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.plan.PrintedQuery;
+import io.millrace.sql.plan.QuerySyntax;
+import io.millrace.sql.plan.ReadCatalog;
+import io.millrace.sql.table.ProjectRelations;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import io.millrace.sql.type.ResultColumn;
+import io.millrace.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A query that the views' binder has accepted, optimized. It knows no session and keeps no rows, so all sessions can share it. */
+public final class ReadPlan {
+    private final BoundRead bound;
+    private final List<BoundRead.Argument> arguments;
+    private final LogicalNode rows;
+    private final Map<String, TableDescriptor> read;
+    private final ReadTables served;
+    private final Optional<ProjectRelations.Computed> computed;
+    private final boolean isReusable;
+    private final @Nullable DirectPlan direct;
+    private volatile @Nullable List<ResultColumn> columns;
+
+    /**
+     * @param isGeneric see {@link BoundRead#of}
+     * @param tables gives the served table of a name
+     * @throws SqlFailure if a view could not have the query
+     */
+    public ReadPlan(
+            QuerySyntax syntax,
+            ReadCatalog catalog,
+            List<BoundRead.Argument> arguments,
+            boolean isGeneric,
+            Function<String, Optional<TableMoment>> tables) {
+        try {
+            this.bound = BoundRead.of(syntax.query(), catalog, arguments, isGeneric);
+            this.rows = Optimizer.forRead(bound.rows(), catalog.context());
+            this.read = catalog.read();
+            this.served = ReadTables.of(read, tables);
+            this.direct = DirectPlan.of(bound, rows, served);
+        } catch (Refusal e) {
+            throw syntax.failure(e);
+        } catch (PlanningException e) {
+            throw new SqlFailure(SqlState.NOT_SUPPORTED, String.valueOf(e.getMessage()), e.hint());
+        } catch (StackOverflowError e) {
+            throw tooDeep();
+        }
+        this.arguments = arguments;
+        this.computed = catalog.computed();
+        this.isReusable = !catalog.hasGivenClock() && readsOnlyServed();
+    }
+
+    private static SqlFailure tooDeep() {
+        return new SqlFailure(SqlState.LIMIT_EXCEEDED, "the query is nested too deeply");
+    }
+
+    public BoundRead bound() {
+        return bound;
+    }
+
+    /** Those that it was bound with, as a new list. */
+    public List<@Nullable Type> argumentTypes() {
+        List<@Nullable Type> types = new ArrayList<>();
+        arguments.forEach(argument -> types.add(argument.type()));
+        return types;
+    }
+
+    /** That of a parameter which the client has left open. */
+    public Type parameterType(int position) {
+        return bound.parameterTypes().getOrDefault(position, Type.TEXT);
+    }
+
+    /** With the types that the binder has derived. */
+    public List<ResultColumn> columnsFor(ClientTypes clients) {
+        return zip(
+                bound.names(),
+                bound.types(),
+                (name, type) -> new ResultColumn(
+                        name, SqlType.forClients(type.sql(), clients).withoutFreeScale()));
+    }
+
+    public Collection<TableDescriptor> tables() {
+        return read.values();
+    }
+
+    public Stream<TableDescriptor> servedTables() {
+        return served.byName().values().stream().map(ReadTables.Served::descriptor);
+    }
+
+    public boolean readsOnlyServed() {
+        return served.byName().size() == read.size();
+    }
+
+    /** Whether it holds for as long as the catalog does not change. */
+    public boolean isReusable() {
+        return isReusable;
+    }
+
+    /** Null if only DuckDB can run it. */
+    public @Nullable DirectPlan direct() {
+        return direct;
+    }
+
+    /** Those that its clients get, which are computed once. */
+    public List<ResultColumn> columns(Function<ReadPlan, List<ResultColumn>> describe) {
+        List<ResultColumn> known = columns;
+        if (known == null) {
+            known = describe.apply(this);
+            columns = known;
+        }
+        return known;
+    }
+
+    public ScanSelections selections(ReadEnvironment environment) {
+        return ScanSelections.of(rows, served, environment);
+    }
+
+    /**
+     * For one run in DuckDB.
+     *
+     * @param scans gives the FROM item for a table and the number of its scan
+     * @throws UnprintableException if only the engine can run it
+     */
+    public PrintedQuery print(BiFunction<TableDescriptor, Integer, String> scans, long maxValueBytes) {
+        try {
+            return new PrintedQuery(
+                    bound, rows, (name, number) -> scans.apply(requireNonNull(read.get(name)), number), maxValueBytes);
+        } catch (StackOverflowError e) {
+            throw tooDeep();
+        }
+    }
+
+    /** The result of the engine, if that is all that it reads. */
+    public Optional<ProjectRelations.Computed> computed() {
+        return computed;
+    }
+
+    /** For a query that selects one expression of one table. */
+    Attribute asIndexTerm() {
+        Expression value = NamedType.erased((bound.order().isEmpty()
+                        ? bound.columns().get(0)
+                        : bound.order().get(0).column())
+                .reference());
+        LogicalNode node = rows;
+        while (node instanceof ProjectNode project) {
+            value = project.inline(value);
+            node = project.input();
+        }
+        if (!(node instanceof ScanNode scan)
+                || references(value).isEmpty()
+                || TermCompiler.isVolatile(value)
+                || Scalars.hasCall(value, call -> call.calls(BoundRead.SESSION_VALUE))) {
+            throw new SqlFailure(
+                    SqlState.MALFORMED_QUERY,
+                    "the expression of an index must depend on the columns of its row, and on nothing else");
+        }
+        try {
+            return new ScanColumns(scan, tables().iterator().next(), List.of(), id -> id).indexed(value);
+        } catch (NotDirectException e) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "this expression cannot be indexed",
+                    "Select it as a column of the view, and index that.");
+        }
+    }
+}
