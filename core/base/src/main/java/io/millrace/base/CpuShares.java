@@ -6,30 +6,36 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Divides the processors among three kinds of work. Short reads and the epochs of current views never wait here. While there are any, scans and pipelines that
- * catch up leave them a part of the machine. Those two get equal shares of the rest, and either takes all of it when the other is idle.
+ * Divides the processors among three kinds of work. Short reads and the epochs of current views never wait here. While there are any, scans
+ * and pipelines with a backlog leave them a part of the machine. Those two get equal shares of the rest, and either takes all of it when the
+ * other is idle.
  *
- * <p>Java cannot lower the priority of a thread on Linux, so work pauses after it has used more than its share. It holds nothing here that others wait for. Thread-safe.
+ * <p>Java cannot lower the priority of a thread on Linux. So backlogs get fewer threads of the {@link Scheduler}, and a scan pauses after it
+ * has used more than its share. Thread-safe.
  */
 public final class CpuShares {
-    private static final CpuShares OF_PROCESS = new CpuShares(new Machine() {});
-
     /** The part of the machine that is left to urgent work. */
     private static final double RESERVED = 0.25;
 
     /** A kind of work counts as active for so long after it was last seen. */
-    private static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long ACTIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** A read that needs less is a short one. */
     private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final CpuShares OF_PROCESS = new CpuShares(new Machine() {});
 
     private final Machine machine;
     private final int processors;
-    private final Share scans;
-    private final Share catchingUp;
+
+    // When each kind of work was last seen.
     private volatile long urgentNanos;
+    private volatile long scanNanos;
+    private volatile long backlogNanos;
+
+    /** When the share of scans will have covered all that they have used. Guarded by this. */
+    private long coveredNanos;
 
     /** Clocks and processors; tests have their own. */
     interface Machine {
@@ -50,18 +56,6 @@ public final class CpuShares {
         }
     }
 
-    private static final class Share {
-        long seenNanos;
-
-        /** When its share will have covered all that it has used. */
-        long coveredNanos;
-
-        Share(long longAgo) {
-            this.seenNanos = longAgo;
-            this.coveredNanos = longAgo;
-        }
-    }
-
     /** One scan, on its own thread. */
     public final class Turn {
         private long countedNanos = machine.threadCpuNanos() + SHORT_NANOS;
@@ -71,7 +65,7 @@ public final class CpuShares {
             long used = machine.threadCpuNanos() - countedNanos;
             if (used > 0) {
                 countedNanos += used;
-                long until = machine.nanos() + charge(scans, catchingUp, used, used);
+                long until = chargeScan(used);
                 while (until - machine.nanos() > 0 && !isCanceled.getAsBoolean()) {
                     machine.pause(Math.min(MAX_PAUSE_NANOS, until - machine.nanos()));
                 }
@@ -80,11 +74,13 @@ public final class CpuShares {
     }
 
     CpuShares(Machine machine) {
+        long longAgo = machine.nanos() - ACTIVE_NANOS;
         this.machine = machine;
         this.processors = machine.processors();
-        this.urgentNanos = machine.nanos() - ACTIVE_NANOS;
-        this.scans = new Share(urgentNanos);
-        this.catchingUp = new Share(urgentNanos);
+        this.urgentNanos = longAgo;
+        this.scanNanos = longAgo;
+        this.backlogNanos = longAgo;
+        this.coveredNanos = longAgo;
     }
 
     public static CpuShares ofProcess() {
@@ -100,19 +96,24 @@ public final class CpuShares {
         return new Turn();
     }
 
-    /** A pipeline that catches up has used so much CPU time in the last while. Returns how long its next epoch has to wait. */
-    public long chargeCatchingUp(long cpuNanos, long elapsedNanos) {
-        return charge(catchingUp, scans, cpuNanos, elapsedNanos);
+    /** Notes that there is a backlog, and returns how many of some threads may work on it now: at least one. */
+    int threadsForBacklog(int threads) {
+        long now = machine.nanos();
+        backlogNanos = now;
+        return Math.max(1, (int) (threads * share(now, scanNanos)));
     }
 
-    private synchronized long charge(Share own, Share other, long cpuNanos, long elapsedNanos) {
+    private double share(long now, long rivalNanos) {
+        return (now - urgentNanos < ACTIVE_NANOS ? 1 - RESERVED : 1) / (now - rivalNanos < ACTIVE_NANOS ? 2 : 1);
+    }
+
+    /** Returns when the scan may continue. */
+    private synchronized long chargeScan(long cpuNanos) {
         long now = machine.nanos();
-        double part =
-                (now - urgentNanos < ACTIVE_NANOS ? 1 - RESERVED : 1) / (now - other.seenNanos < ACTIVE_NANOS ? 2 : 1);
-        long behind = Math.min(now - own.coveredNanos, elapsedNanos + SHORT_NANOS);
-        long pause = part == 1 ? 0 : (long) (cpuNanos / (part * processors)) - behind;
-        own.coveredNanos = now + pause;
-        own.seenNanos = now + Math.max(0, pause);
-        return Math.max(0, pause);
+        double share = share(now, backlogNanos);
+        long credit = Math.min(now - coveredNanos, cpuNanos + SHORT_NANOS);
+        scanNanos = now;
+        coveredNanos = share == 1 ? now : now + (long) (cpuNanos / (share * processors)) - credit;
+        return coveredNanos;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.base;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,9 @@ public final class Job implements AutoCloseable {
 
     // Guarded by the scheduler.
     volatile boolean isQueued;
+
+    volatile BooleanSupplier hasBacklog = () -> false;
+
     boolean isWokenAgain;
     boolean isClosed;
     boolean defersInterrupts;
@@ -82,6 +86,12 @@ public final class Job implements AutoCloseable {
         } finally {
             current.setContextClassLoader(Job.class.getClassLoader());
         }
+    }
+
+    /** While a condition holds, other jobs do not wait for this one. The condition must not block. */
+    public Job withBacklogIf(BooleanSupplier condition) {
+        hasBacklog = condition;
+        return this;
     }
 
     void addCpuNanos(long nanos) {

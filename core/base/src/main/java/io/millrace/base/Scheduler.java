@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs many {@link Job}s on few threads, in the order in which they were woken.
+ *
+ * <p>Jobs that work on a backlog have a queue and threads of their own, so that the others do not wait for their long steps.
  *
  * <p>A step may block, or compute for long. A watcher thread notices that other jobs wait behind it, and stops counting its thread, so that
  * another one starts. The number of threads therefore follows the number of blocked steps, not the number of jobs. All threads end when the
@@ -44,6 +47,12 @@ public final class Scheduler {
     /** A shorter step has hardly waited, so its duration counts as its CPU time. That spares it a system call. */
     private static final long UNMEASURED_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
+    /** The slice while backlogs have to leave processors to others. */
+    private static final long SHARED_SLICE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A step then has to be blocked at so many looks in a row, since a long one calls native code now and then. */
+    private static final int SHARED_BLOCKED_LOOKS = 25;
+
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long ORIGIN_NANOS = System.nanoTime();
     private static final ThreadLocal<@Nullable Worker> CURRENT = new ThreadLocal<>();
@@ -56,21 +65,57 @@ public final class Scheduler {
 
     // Guarded by this.
     private final List<Job> jobs = new ArrayList<>();
-    private final ArrayDeque<Job> queue = new ArrayDeque<>();
+    private final Lane light = new Lane(threads -> threads);
+    private final Lane heavy = new Lane(CpuShares.ofProcess()::threadsForBacklog);
     private final List<Worker> busy = new ArrayList<>();
 
     /** The most recently used first, so that the others can end. */
     private final ArrayDeque<Worker> idle = new ArrayDeque<>();
 
-    /** Busy workers that do not count toward the parallelism. */
-    private int blocked;
-
-    private int slow;
     private @Nullable Thread watcher;
     private long watcherDueNanos = NEVER;
 
     /** No job's timer is earlier. */
     private long nextTimerNanos = NEVER;
+
+    /** A queue, and the workers that run its jobs. */
+    private final class Lane {
+        final ArrayDeque<Job> queue = new ArrayDeque<>();
+        final IntUnaryOperator share;
+        int running;
+
+        // Of those, the ones that do not count toward the parallelism.
+        int blocked;
+        int slow;
+
+        Lane(IntUnaryOperator share) {
+            this.share = share;
+        }
+
+        int limit() {
+            return share.applyAsInt(parallelism);
+        }
+
+        int counted() {
+            return running - blocked - slow;
+        }
+
+        boolean isCongested() {
+            return !queue.isEmpty() && counted() >= limit();
+        }
+
+        /** Gives queued jobs to further threads, as far as the parallelism allows. */
+        void dispatch(long now) {
+            while (!queue.isEmpty() && counted() < limit() && busy.size() < maxThreads) {
+                Worker worker = idle.isEmpty() ? new Worker() : idle.pop();
+                busy.add(worker);
+                running++;
+                worker.lane = this;
+                worker.take(queue.remove(), now);
+                LockSupport.unpark(worker.thread);
+            }
+        }
+    }
 
     private enum Standing {
         COUNTED,
@@ -78,7 +123,7 @@ public final class Scheduler {
         SLOW
     }
 
-    /** @param parallelism how many steps run at a time, apart from blocked and slow ones */
+    /** @param parallelism how many steps of each queue run at a time, apart from blocked and slow ones */
     Scheduler(String name, int parallelism, int maxThreads) {
         this.name = name;
         this.parallelism = parallelism;
@@ -172,7 +217,6 @@ public final class Scheduler {
         return thread;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the very scheduler
     synchronized void wake(Job job, boolean inParallel) {
         if (job.isClosed) {
             return;
@@ -182,9 +226,10 @@ public final class Scheduler {
         }
         long now = nowNanos();
         enqueue(job);
+        Lane lane = laneOf(job);
         Worker caller = CURRENT.get();
-        if (inParallel || caller == null || caller.scheduler() != this || caller.standing != Standing.COUNTED) {
-            dispatch(now);
+        if (inParallel || caller == null || !caller.lane.equals(lane) || caller.standing != Standing.COUNTED) {
+            lane.dispatch(now);
         }
         alertWatcher(now);
     }
@@ -210,37 +255,37 @@ public final class Scheduler {
 
     synchronized void close(Job job) {
         job.isClosed = true;
-        queue.remove(job);
+        light.queue.remove(job);
+        heavy.queue.remove(job);
         if (jobs.remove(job) && jobs.isEmpty()) {
             LockSupport.unpark(watcher);
             idle.forEach(worker -> LockSupport.unpark(worker.thread));
         }
     }
 
+    private Lane laneOf(Job job) {
+        return job.hasBacklog.getAsBoolean() ? heavy : light;
+    }
+
     private void enqueue(Job job) {
         if (!job.isQueued) {
-            queue.add(job);
+            laneOf(job).queue.add(job);
             job.isQueued = true;
             job.dueNanos = NEVER;
         }
     }
 
-    private int counted() {
-        return busy.size() - blocked - slow;
+    private boolean hasQueued() {
+        return !light.queue.isEmpty() || !heavy.queue.isEmpty();
     }
 
-    /** Gives queued jobs to further threads, as far as the parallelism allows. */
     private void dispatch(long now) {
-        while (!queue.isEmpty() && counted() < parallelism && busy.size() < maxThreads) {
-            Worker worker = idle.isEmpty() ? new Worker() : idle.pop();
-            busy.add(worker);
-            worker.take(queue.remove(), now);
-            LockSupport.unpark(worker.thread);
-        }
+        light.dispatch(now);
+        heavy.dispatch(now);
     }
 
     private void alertWatcher(long now) {
-        long due = queue.isEmpty() ? nextTimerNanos : Math.min(nextTimerNanos, now + LOOK_NANOS);
+        long due = !hasQueued() ? nextTimerNanos : Math.min(nextTimerNanos, now + LOOK_NANOS);
         if (due < watcherDueNanos) {
             watcherDueNanos = due;
             LockSupport.unpark(watcher);
@@ -272,11 +317,11 @@ public final class Scheduler {
             if (now >= nextTimerNanos) {
                 fireTimers(now);
             }
-            if (!queue.isEmpty() && counted() >= parallelism) {
+            if (light.isCongested() || heavy.isCongested()) {
                 busy.forEach(worker -> worker.reviewStanding(now));
             }
             // A step usually wakes further jobs, and would have to wake the watcher only to set this time.
-            boolean hasWork = !queue.isEmpty();
+            boolean hasWork = hasQueued();
             dispatch(now);
             watcherDueNanos = hasWork ? Math.min(nextTimerNanos, now + LOOK_NANOS) : nextTimerNanos;
         } catch (OutOfMemoryError e) {
@@ -299,6 +344,7 @@ public final class Scheduler {
 
     private synchronized void finish(Worker worker, Job job, long delayNanos) {
         long now = nowNanos();
+
         boolean wasLong = now - worker.sinceNanos >= LOOK_NANOS / 2;
         job.thread = null;
         var unused = Thread.interrupted(); // it was meant for that step
@@ -309,12 +355,15 @@ public final class Scheduler {
             nextTimerNanos = Math.min(nextTimerNanos, job.dueNanos);
         }
         worker.countAgain();
-        if (queue.isEmpty() || counted() > parallelism) {
+        Lane lane = worker.lane;
+        if (lane.queue.isEmpty() || lane.counted() > lane.limit()) {
             worker.job = null;
+            lane.running--;
             busy.remove(worker);
             idle.push(worker);
+            dispatch(now);
         } else {
-            worker.take(queue.remove(), now);
+            worker.take(lane.queue.remove(), now);
             if (wasLong) {
                 dispatch(now);
             }
@@ -329,8 +378,10 @@ public final class Scheduler {
         private volatile long chargedNanos;
 
         // Guarded by the scheduler.
+        private Lane lane = light;
         private Standing standing = Standing.COUNTED;
         private long sinceNanos;
+        private int blockedLooks;
         private final Thread thread = startThread(name, this::work);
 
         Scheduler scheduler() {
@@ -342,6 +393,7 @@ public final class Scheduler {
             next.isWokenAgain = false;
             next.thread = thread;
             sinceNanos = now;
+            blockedLooks = 0;
             job = next;
         }
 
@@ -384,16 +436,22 @@ public final class Scheduler {
 
         /** The more threads are exempt, the longer it takes, or a busy machine or a contended lock would start a thread for every job. */
         void reviewStanding(long now) {
-            if (standing != Standing.COUNTED) {
+            if (standing != Standing.COUNTED || !lane.isCongested()) {
                 return;
             }
             long ageNanos = now - sinceNanos;
-            if (ageNanos >= Math.min(SLICE_NANOS, LOOK_NANOS * (1 + blocked / (4 * parallelism))) && isBlocked()) {
+            boolean isShared = lane.limit() < parallelism;
+            blockedLooks = ageNanos >= Math.min(SLICE_NANOS, LOOK_NANOS * (1 + lane.blocked / (4 * parallelism)))
+                            && isBlocked()
+                    ? blockedLooks + 1
+                    : 0;
+            if (blockedLooks >= (isShared ? SHARED_BLOCKED_LOOKS : 1)) {
                 standing = Standing.BLOCKED;
-                blocked++;
-            } else if (ageNanos >= SLICE_NANOS << Math.min(slow / parallelism, 10)) {
+                lane.blocked++;
+            } else if (ageNanos
+                    >= (isShared ? SHARED_SLICE_NANOS : SLICE_NANOS) << Math.min(lane.slow / parallelism, 10)) {
                 standing = Standing.SLOW;
-                slow++;
+                lane.slow++;
             } else {
                 return;
             }
@@ -411,8 +469,8 @@ public final class Scheduler {
 
         void countAgain() {
             if (standing != Standing.COUNTED) {
-                blocked -= standing == Standing.BLOCKED ? 1 : 0;
-                slow -= standing == Standing.SLOW ? 1 : 0;
+                lane.blocked -= standing == Standing.BLOCKED ? 1 : 0;
+                lane.slow -= standing == Standing.SLOW ? 1 : 0;
                 standing = Standing.COUNTED;
                 thread.setName(name);
             }

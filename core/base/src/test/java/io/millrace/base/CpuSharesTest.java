@@ -53,7 +53,7 @@ class CpuSharesTest {
                 shares.noteUrgent();
             }
             if (isCatchingUp) {
-                assertThat(shares.chargeCatchingUp(0, 0)).isZero();
+                assertThat(shares.threadsForBacklog(1)).isOne();
             }
             machine.compute(MILLISECOND);
             scan.pauseIfDue(() -> false);
@@ -61,18 +61,17 @@ class CpuSharesTest {
         assertThat((double) machine.used / machine.now).isCloseTo(share, within(0.01));
     }
 
-    @ParameterizedTest
-    @CsvSource({"false, 1", "true, 0.75"})
-    void catchingUpYieldsOnlyWhenThereIsUrgentWork(boolean hasUrgentWork, double share) {
-        long epoch = 100 * MILLISECOND;
-        while (machine.now < RUN) {
-            if (hasUrgentWork) {
-                shares.noteUrgent();
-            }
-            machine.compute(epoch);
-            machine.pause(shares.chargeCatchingUp(epoch, epoch));
-        }
-        assertThat((double) machine.used / machine.now).isCloseTo(share, within(0.01));
+    @Test
+    void aBacklogYieldsOnlyWhileThereIsOtherWork() {
+        assertThat(shares.threadsForBacklog(8)).isEqualTo(8);
+        shares.noteUrgent();
+        assertThat(shares.threadsForBacklog(8)).isEqualTo(6);
+        CpuShares.Turn scan = shares.scan();
+        machine.compute(25 * MILLISECOND);
+        scan.pauseIfDue(() -> false);
+        assertThat(shares.threadsForBacklog(8)).isEqualTo(3);
+        machine.pause(RUN);
+        assertThat(shares.threadsForBacklog(8)).isEqualTo(8);
     }
 
     @Test
@@ -81,7 +80,7 @@ class CpuSharesTest {
         CpuShares.Turn scan = shares.scan();
         machine.compute(15 * MILLISECOND);
         scan.pauseIfDue(() -> false);
-        machine.compute(500 * MILLISECOND);
+        machine.compute(200 * MILLISECOND);
         scan.pauseIfDue(() -> true);
         assertThat(machine.now).isEqualTo(machine.used);
     }

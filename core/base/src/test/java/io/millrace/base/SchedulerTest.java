@@ -104,6 +104,21 @@ class SchedulerTest {
     }
 
     @Test
+    void aJobDoesNotQueueBehindThoseWithABacklog() throws Exception {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        AtomicInteger begun = new AtomicInteger();
+        for (int i = 0; i < 16; i++) {
+            once(() -> begun.incrementAndGet() > 0 && spinUntil(released))
+                    .withBacklogIf(() -> true)
+                    .wake();
+        }
+        CompletableFuture<Integer> before = new CompletableFuture<>();
+        once(() -> before.complete(begun.get()) && released.complete(null)).wake();
+
+        assertThat(before.get()).isLessThan(16);
+    }
+
+    @Test
     void aJobThatIsWokenByABlockedStepRuns() throws Exception {
         CompletableFuture<Void> ran = new CompletableFuture<>();
         Job woken = once(() -> ran.complete(null));

@@ -48,7 +48,8 @@ final class MillraceServer implements AutoCloseable {
                 externalBroker == null ? "--broker-port=" + brokerPort : "--broker=" + externalBroker,
                 "--sql-port=" + sqlPort,
                 "--port=" + httpPort,
-                "--registry-port=0");
+                "--registry-port=0",
+                "--allow-ddl");
         process = launch(moreJvmOptions, arguments);
         Servers.awaitPort("Millrace", process, sqlPort, log());
     }

@@ -136,7 +136,7 @@ final class BenchSqlCommand implements Callable<Integer> {
         }
         print("pipeline", read[0], read[1]);
         print("table", applied[0], applied[1]);
-        // Long enough for a query that gives way to the pipeline.
+
         System.out.println("readers beside the pipeline: "
                 + readers.run(rate, 10 * TURN_SECONDS).text());
     }

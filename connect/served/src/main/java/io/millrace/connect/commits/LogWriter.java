@@ -36,6 +36,7 @@ public final class LogWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
     private static final long POLL_MILLIS = 5;
     private static final long OBSTACLE_POLL_MILLIS = 50;
+    private static final long CATCH_UP_MILLIS = 2_000;
 
     /** The markers of a committed transaction arrive within milliseconds. After this time, one is taken to be open. */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -160,6 +161,7 @@ public final class LogWriter implements AutoCloseable {
             throws IOException, InterruptedException {
         if (!parts.isEmpty()) {
             awaitRoom();
+            awaitTables();
         }
         log.localLog().awaitWritable();
         List<CommitSubscriber.Topic> before = new ArrayList<>(topics.size());
@@ -210,6 +212,18 @@ public final class LogWriter implements AutoCloseable {
             for (int chunk = 0; chunk < contents.size(); chunk++) {
                 commit.chunks().get(chunk).cache(contents.get(chunk));
             }
+        }
+    }
+
+    /**
+     * Lets tables that have missed a commit read it from their topics first. Otherwise they would also read a part of the next one, miss that
+     * in turn, and stay on the slower path for as long as the pipeline is busy.
+     */
+    private void awaitTables() throws InterruptedException {
+        try {
+            applied.get(CATCH_UP_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("The tables of writer {} lack its last commit.", id, e);
         }
     }
 

@@ -28,7 +28,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -192,8 +191,10 @@ final class Committer {
         lasting = state;
     }
 
-    void start(String pipeline, LongConsumer onCpuNanos) {
-        job = Scheduler.EPOCHS.add(pipeline + "-commit", this::run, onCpuNanos);
+    void start(String pipeline, SourcePacing pacing) {
+        job = Scheduler.EPOCHS
+                .add(pipeline + "-commit", this::run, pacing::chargeCpu)
+                .withBacklogIf(pacing::isBehind);
     }
 
     /** Runs an action once, when room is next released. The caller has to look again after this call. */

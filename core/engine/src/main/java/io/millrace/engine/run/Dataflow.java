@@ -276,10 +276,6 @@ public final class Dataflow implements AutoCloseable {
         return instances;
     }
 
-    long workerCpuNanos() {
-        return workers.cpuNanos();
-    }
-
     EpochWatch watch() {
         return watch;
     }

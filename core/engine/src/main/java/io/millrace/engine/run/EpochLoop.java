@@ -170,7 +170,8 @@ public final class EpochLoop implements AutoCloseable {
      * @param step calls {@link #advance} until {@link #isOver}, and then {@link #end}
      */
     public Job schedule(LongSupplier step) {
-        Job job = Scheduler.EPOCHS.add(name + "-epochs", step, pacing::chargeCpu);
+        Job job =
+                Scheduler.EPOCHS.add(name + "-epochs", step, pacing::chargeCpu).withBacklogIf(pacing::isBehind);
         feeds.onChange(job::wake);
         dataflow.stateMemory().onPressure(job::wake);
         return job;
@@ -178,7 +179,7 @@ public final class EpochLoop implements AutoCloseable {
 
     /** Starts the readers, and the jobs that write. */
     public void start() {
-        committer.start(name, pacing::chargeCpu);
+        committer.start(name, pacing);
         if (lasting != null) {
             lasting.startWriting(SnapshotSlots.OF_PROCESS);
         }
@@ -188,16 +189,8 @@ public final class EpochLoop implements AutoCloseable {
     /** Takes a step if the committer has room; returns the nanoseconds until the next is due without a wake-up. */
     public long advance() {
         checkFailure();
-        long pauseNanos = pacing.pauseNanos();
-        if (pauseNanos > 0) {
-            return pauseNanos;
-        }
-        long before = epoch;
         if (committer.hasRoom()) {
             step();
-        }
-        if (epoch != before) {
-            pacing.share(catchUp.isInSight(), dataflow.workerCpuNanos());
         }
         boolean needsDelivery = phase.needsDelivery();
         if (phase == Phase.WAITING) {
@@ -484,7 +477,7 @@ public final class EpochLoop implements AutoCloseable {
             feeds.holdBack(alignment.splitsAhead(dataflow.splitCounters()));
         }
         counters.ran(rows);
-        pacing.ran(rows);
+        pacing.ran(rows, catchUp.isInSight());
         if (lasting != null) {
             lasting.took(record, rows);
         }

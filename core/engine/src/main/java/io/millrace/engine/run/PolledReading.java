@@ -32,7 +32,9 @@ final class PolledReading extends FeedOutput implements PolledReader.Output {
     }
 
     void start(String name, Consumer<Throwable> onFailure) {
-        job = Scheduler.EPOCHS.add(name, () -> step(onFailure), pacing::chargeCpu);
+        job = Scheduler.EPOCHS
+                .add(name, () -> step(onFailure), pacing::chargeCpu)
+                .withBacklogIf(pacing::isBehind);
         wake();
     }
 

@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * rows of other readers wait in the queues. Tables of upstream pipelines never wait, because those pipelines have done so.
  */
 final class SourcePacing {
+    /** After a full epoch, a pipeline counts as behind for so long. */
+    private static final long BACKLOG_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Pacer.Account account;
     private final Pacer.Gate gate;
     private final int fullEpochRows;
@@ -30,12 +33,10 @@ final class SourcePacing {
     private volatile boolean isFolding;
     private volatile long foldedTurnNanos = turnNanos;
 
-    private final AtomicLong cpuNanos = new AtomicLong();
+    /** Of the loop: when it last ran a full epoch. */
+    private long fullEpochNanos = turnNanos - BACKLOG_NANOS;
 
-    // Of the loop: its last entry in the CPU shares.
-    private long sharedCpuNanos;
-    private long sharedAtNanos = turnNanos;
-    private long resumeNanos = turnNanos;
+    private volatile boolean isBehind;
 
     /** For sources that never wait. */
     SourcePacing(Pacer pacer, int fullEpochRows) {
@@ -72,30 +73,22 @@ final class SourcePacing {
 
     void chargeCpu(long nanos) {
         account.charge(nanos, 0);
-        cpuNanos.addAndGet(nanos);
     }
 
-    /** Enters an epoch in the {@link CpuShares}. */
-    void share(boolean isCurrent, long workerCpuNanos) {
-        if (isCurrent) {
+    void ran(long rows, boolean hasCaughtUp) {
+        account.charge(0, rows);
+        long now = System.nanoTime();
+        fullEpochNanos = rows >= fullEpochRows ? now : fullEpochNanos;
+        isBehind = (!hasCaughtUp && (rows > 0 || isBehind)) || now - fullEpochNanos < BACKLOG_NANOS;
+        // A view of other views must not slow down the backlog that it is waiting for.
+        if (!isBehind && rows > 0 && !paced.isEmpty()) {
             CpuShares.ofProcess().noteUrgent();
         }
-        long now = System.nanoTime();
-        long total = cpuNanos.get() + workerCpuNanos;
-        resumeNanos = isCurrent
-                ? now
-                : now + CpuShares.ofProcess().chargeCatchingUp(total - sharedCpuNanos, now - sharedAtNanos);
-        sharedCpuNanos = total;
-        sharedAtNanos = now;
     }
 
-    /** How long a pipeline that has used more than its share still pauses; not positive if it does not. */
-    long pauseNanos() {
-        return resumeNanos - System.nanoTime();
-    }
-
-    void ran(long rows) {
-        account.charge(0, rows);
+    /** As of its last epoch. From any thread. */
+    boolean isBehind() {
+        return isBehind;
     }
 
     boolean appliesTo(int source, long waitingRows) {

@@ -67,13 +67,10 @@ final class Workers implements AutoCloseable {
     Workers(String name, int count) {
         for (int i = 1; i < count; i++) {
             int worker = i;
-            helpers.add(Scheduler.EPOCHS.add(name + "-worker-" + i, () -> help(worker)));
+            helpers.add(Scheduler.EPOCHS
+                    .add(name + "-worker-" + i, () -> help(worker))
+                    .withBacklogIf(() -> true));
         }
-    }
-
-    /** Without that of the caller. */
-    long cpuNanos() {
-        return helpers.stream().mapToLong(Job::cpuNanos).sum();
     }
 
     boolean isParallel() {

@@ -245,8 +245,9 @@ class PostgresFunctionsTest {
 
     /** An error fails a whole read, so each expression is asked for the rows that PostgreSQL has a value for. */
     @Tag("extended")
-    @Test
-    void allAgreeOnThePort() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void allAgreeOnThePort(boolean isDirect) throws Exception {
         try (PostgresPort port = new PostgresPort()) {
             port.load(data(1));
             port.setZone("Europe/Berlin");
@@ -260,7 +261,7 @@ class PostgresFunctionsTest {
                         .collect(Collectors.joining());
                 try {
                     PostgresResult result =
-                            port.result("SELECT id, " + bare + " FROM v WHERE id = ANY ('{-1" + ids + "}')");
+                            port.result("SELECT id, " + bare + " FROM v WHERE id = ANY ('{-1" + ids + "}')", isDirect);
                     for (Row row : result.rows()) {
                         int id = row.getFieldAs(0);
                         JsonNode expected = answer.get("rows").get(id).get(0);

@@ -121,8 +121,10 @@ final class PostgresPort implements AutoCloseable {
         }
     }
 
-    PostgresResult result(String query) throws SQLException {
+    /** @param isDirect false to have DuckDB run even a small plan */
+    PostgresResult result(String query, boolean isDirect) throws SQLException {
         try (Statement statement = client.createStatement()) {
+            statement.execute("SET millrace.direct_reads = " + (isDirect ? "on" : "off"));
             statement.setEscapeProcessing(false);
             ResultSet result = statement.executeQuery(query);
             ResultSetMetaData header = result.getMetaData();

@@ -136,7 +136,8 @@ class PostgresQueriesTest {
                         .result(data, cut, seed));
             }
             if (WAYS.contains("port") && !ENGINE_FRAME.matcher(query).find()) {
-                check(query, "port", answer, () -> port.result(query));
+                check(query, "port", answer, () -> port.result(query, true));
+                check(query, "port", answer, () -> port.result(query, false));
             }
         });
     }

@@ -160,7 +160,7 @@ final class SqlSuite implements AutoCloseable {
                 tables.forEach(port::load);
             }
             difference = (port != null
-                            ? port.result(query)
+                            ? port.result(query, true)
                             : new PostgresView(PostgresView.session(inputs, "UTC"), query, inputs)
                                     .result(tables, NativeQuery.Cut.inTurn(++turn), turn))
                     .rowDifference(expected);

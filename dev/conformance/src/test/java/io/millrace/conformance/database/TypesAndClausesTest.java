@@ -140,7 +140,8 @@ class TypesAndClausesTest {
                 difference(answer, () -> new PostgresView(session, query, tables).result(data, cut, SEED))
                         .ifPresent(text -> differences.add(
                                 type + "/" + name + ", as a view over " + stream + ": " + text + "\n    " + query));
-                difference(answer, () -> port.result(query))
+                difference(answer, () -> port.result(query, true))
+                        .or(() -> difference(answer, () -> port.result(query, false)))
                         .ifPresent(
                                 text -> differences.add(type + "/" + name + ", as a read: " + text + "\n    " + query));
             });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.base.Json;
 import io.millrace.base.RowPolicy;
+import io.millrace.kafka.ServedIndex;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import java.io.IOException;
@@ -17,6 +18,15 @@ class TableCatalogTest {
 
     private static List<RowPolicy> read(String entry) throws IOException {
         return TableCatalog.policies("t", Json.mapper().readTree(entry));
+    }
+
+    @Test
+    void storedIndexesAreRead() throws IOException {
+        String stored = """
+        {"createdIndexes":[{"name":"by_mail","terms":[{"text":"lower(email)","isExpression":true,"descending":true}],"isOfConstraint":false}]}""";
+        assertThat(TableCatalog.createdIndexes(Json.mapper().readTree(stored)))
+                .containsExactly(
+                        new ServedIndex("by_mail", List.of(new ServedIndex.Term("lower(email)", true, true)), false));
     }
 
     @Test

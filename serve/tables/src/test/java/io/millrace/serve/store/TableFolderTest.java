@@ -169,6 +169,33 @@ class TableFolderTest {
         assertThat(second.isDamaged()).isTrue();
     }
 
+    @Test
+    void storedIndexesStillOpenAndAreNotBuiltAgain() throws Exception {
+
+        RowTable rows = restoreCopy(
+                        Path.of(getClass().getResource("checkpoint-indexes").toURI()), ModelTable.codec(true))
+                .rows();
+        Attribute rank = ModelTable.ATTRIBUTES.get(4);
+        Restriction two = Restriction.of(
+                row -> Long.valueOf(2).equals(row.cell(3)) || Long.valueOf(-2).equals(row.cell(3)));
+        long before = rows.heapBytes();
+
+        assertThat(ranked(rows, rank))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(
+                        new Search(rows.snapshot(), List.of(), new Selection(two, List.of(), 100))
+                                .top(ModelTable::json));
+        assertThat(rows.heapBytes()).isLessThanOrEqualTo(before);
+    }
+
+    private static List<String> ranked(RowTable rows, Attribute rank) {
+        return new Search(
+                        rows.snapshot(),
+                        ModelTable.INDEXES,
+                        new Selection(Restriction.of(rank, Domain.only(rank.type(), 2L)), List.of(), 100))
+                .top(ModelTable::json);
+    }
+
     /** Its last row spans two compressed blocks. */
     @Test
     void formatVersion3StillOpens() throws Exception {
