@@ -43,14 +43,15 @@ class CreateIndexTest {
                         new RunningFolder(folder, 1, "--allow-ddl", "--jwt-sql", "--jwt-secret", Signatures.SECRET);
                 PortScript db = new PortScript("jdbc:" + up.place().sql())) {
             assertThat(db.run(FILL + " ;; REFRESH MATERIALIZED VIEW listed")).isEqualTo("2000 0");
-            String versions = up.command("versions", "listed");
+            String epoch = db.run("SELECT millrace_epoch('listed')");
             assertThat(db.run(
                             "CREATE INDEX by_mail ON listed (lower(email)) ;; CREATE INDEX ON people (team DESC, id)"))
                     .isEqualTo("0 0");
             assertThat(db.run("EXPLAIN ANALYZE SELECT id FROM listed WHERE lower(email) = 'user7'"))
                     .contains("using by_mail on listed (rows=1 ");
-            assertThat(up.command("versions", "listed"))
-                    .hasLineCount((int) versions.lines().count());
+            assertThat(db.run("SELECT millrace_epoch('listed')"))
+                    .isEqualTo(epoch)
+                    .startsWith("[");
             assertThat(db.run("CREATE INDEX by_mail ON listed (id)")).startsWith("42P07");
             assertThat(db.run("CREATE INDEX ON listed (missing)")).startsWith("42703");
             assertThat(db.run("BEGIN; CREATE INDEX undone ON listed (email); ROLLBACK ;; " + CREATED))

@@ -50,7 +50,7 @@ public final class Scheduler {
     /** The slice while backlogs have to leave processors to others. */
     private static final long SHARED_SLICE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A step then has to be blocked at so many looks in a row, since a long one calls native code now and then. */
+    /** A step that mostly computes then has to be blocked at so many looks in a row, since it calls native code now and then. */
     private static final int SHARED_BLOCKED_LOOKS = 25;
 
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -445,7 +445,8 @@ public final class Scheduler {
                             && isBlocked()
                     ? blockedLooks + 1
                     : 0;
-            if (blockedLooks >= (isShared ? SHARED_BLOCKED_LOOKS : 1)) {
+            if (blockedLooks >= (isShared ? SHARED_BLOCKED_LOOKS : 1)
+                    || (blockedLooks > 2 && runningCpuNanos(Objects.requireNonNull(job)) < ageNanos / 5)) {
                 standing = Standing.BLOCKED;
                 lane.blocked++;
             } else if (ageNanos

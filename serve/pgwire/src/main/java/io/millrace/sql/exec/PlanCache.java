@@ -61,6 +61,7 @@ public final class PlanCache {
     }
 
     /** Something about a statement that is computed once. */
+    @SuppressWarnings("UnusedTypeParameter") // the type of its value
     public record Fact<T>(String name) {}
 
     /** What is known about one statement. */

@@ -54,7 +54,7 @@ final class Values {
     }
 
     static int compareInOrder(@Nullable Object left, @Nullable Object right, boolean isAscending, boolean nullIsLast) {
-        return (left == null || right == null ? nullIsLast : isAscending)
+        return ((left == null || right == null) ? nullIsLast : isAscending)
                 ? compare(left, right)
                 : -compare(left, right);
     }

@@ -178,14 +178,13 @@ class TableFolderTest {
         Attribute rank = ModelTable.ATTRIBUTES.get(4);
         Restriction two = Restriction.of(
                 row -> Long.valueOf(2).equals(row.cell(3)) || Long.valueOf(-2).equals(row.cell(3)));
-        long before = rows.heapBytes();
-
+        assertThat(rows.snapshot().parts().get(0).segment().derived().indexes())
+                .containsKey(ModelTable.INDEXES.get(3).signature());
         assertThat(ranked(rows, rank))
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(
                         new Search(rows.snapshot(), List.of(), new Selection(two, List.of(), 100))
                                 .top(ModelTable::json));
-        assertThat(rows.heapBytes()).isLessThanOrEqualTo(before);
     }
 
     private static List<String> ranked(RowTable rows, Attribute rank) {
