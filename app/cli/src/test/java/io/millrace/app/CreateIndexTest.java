@@ -59,14 +59,14 @@ class CreateIndexTest {
                     .doesNotContain("undone");
 
             String asUser = "/api/sql?access_token=" + Signatures.token("'sub':'User7'", Signatures.NEVER);
-            assertThat(up.post(asUser, Map.of("sql", "SELECT id AS mine FROM people"))
-                            .path("rows"))
+            assertThat(up.post(asUser, Map.of("sql", "SELECT id FROM people")).path("rows"))
                     .hasSize(1);
             assertThat(up.post(asUser, Map.of("sql", "SELECT id FROM people WHERE team = 7 OR id = 8"))
                             .path("rows"))
                     .hasSize(1);
-            assertThat(db.run("SELECT rows_examined FROM pg_stat_statements WHERE query LIKE '%as mine from%'"))
-                    .isEqualTo("[1]");
+            assertThat(up.post(asUser, Map.of("sql", "EXPLAIN SELECT id FROM people"))
+                            .toString())
+                    .contains("using owned on people (under row policies)");
 
             assertThat(
                             db.run(

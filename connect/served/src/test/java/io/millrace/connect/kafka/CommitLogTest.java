@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -315,6 +316,34 @@ class CommitLogTest {
             assertThat(areTransactional(topic)).containsExactly(false, true);
             assertThat(table.sink.endsAfter(1).positions()).containsEntry(topic + "-0", 1L);
             assertThat(table.sink.endsAfter(2).positions()).containsEntry(topic + "-0", 3L);
+        }
+    }
+
+    @Test
+    void theNextCommitWaitsForTablesThatHaveMissedOne() throws Exception {
+        CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+        Runnable unsubscribe = commits.subscribe(
+                new RecordedCommits() {
+                    @Override
+                    public boolean apply(Epoch epoch) {
+                        return caughtUp.isDone();
+                    }
+
+                    @Override
+                    public CompletableFuture<Void> catchUp(Epoch epoch) {
+                        return caughtUp.completeOnTimeout(null, 500, TimeUnit.MILLISECONDS);
+                    }
+                },
+                "tables");
+        try (Table table = new Table(LAZY)) {
+            for (long epoch = 1; epoch <= 2; epoch++) {
+                var unused = table.commit(epoch, List.of(count("a", epoch)));
+                table.sink.advanceTime(Long.MIN_VALUE, 0);
+            }
+
+            assertThat(caughtUp).isDone();
+        } finally {
+            unsubscribe.run();
         }
     }
 

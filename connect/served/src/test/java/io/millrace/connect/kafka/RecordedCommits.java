@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Takes every commit, and keeps its rows as text. */
-final class RecordedCommits implements CommitSubscriber {
+class RecordedCommits implements CommitSubscriber {
     final List<String> applied = Collections.synchronizedList(new ArrayList<>());
 
     @Override

@@ -59,6 +59,7 @@ public final class RestorePoints {
             FileTrees.delete(folder);
             return;
         }
+        boolean isFirst = list().isEmpty();
         Path temporary = folder.resolve(StateFolder.NEW);
         // A state whose clock is in the future is listed there, so that a rewind to any past time leads to a state from
         // before.
@@ -84,6 +85,14 @@ public final class RestorePoints {
         long largestBytes =
                 sizes.stream().mapToLong(each -> bytes(List.of(each))).max().orElse(0);
         long budget = shared.allowedBytes(folder, largestBytes, folder.toFile().getUsableSpace());
+        long settling =
+                shared.settlingBytes(folder, isFirst, bytes(sizes.subList(sizes.size() - 1, sizes.size())), nowMillis);
+        while (points.size() > 1
+                && points.get(0).version().equals(points.get(1).version())
+                && bytes(sizes) > settling) {
+            sizes.remove(0);
+            delete(points.remove(0));
+        }
         while (points.size() > MAX_POINTS || (points.size() > 1 && bytes(sizes) > budget)) {
             int dropped = leastUseful(points, nowMillis);
             sizes.remove(dropped);

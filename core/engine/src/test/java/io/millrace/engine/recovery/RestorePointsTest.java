@@ -3,6 +3,7 @@ package io.millrace.engine.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +47,22 @@ class RestorePointsTest {
 
         points.add(state, "new", 151 * MINUTE, Duration.ZERO, new RestoreBudget());
         assertThat(points.list()).isEmpty();
+    }
+
+    @Test
+    void theLargeFilesOfAFirstLoadAreNotKeptForTheWholeRetention() throws IOException {
+        Path state = state();
+        RestorePoints points = new RestorePoints(folder.resolve("points"));
+        RestoreBudget budget = new RestoreBudget();
+        for (long minute : List.of(1L, 2L, 10L)) {
+            points.add(state, "v", minute * MINUTE, Duration.ofDays(1), budget);
+            try (RandomAccessFile sparse = new RandomAccessFile(
+                    points.list().get(0).folder().resolve("large").toFile(), "rw")) {
+                sparse.setLength(130 << 20);
+            }
+        }
+
+        assertThat(points.list()).extracting(point -> point.millis() / MINUTE).containsExactly(2L, 10L);
     }
 
     @Test
