@@ -41,6 +41,7 @@ record AggregateStep(Step input, int[] keys, List<Aggregate> calls) implements S
             @Nullable Object ofNoRows,
             Reduction reduction) {
         /** @param call its references are registers */
+        @SuppressWarnings("NullAway") // it loses the nullable elements in the parameter of a lambda
         static Aggregate of(Aggregation call, int register, TermCompiler terms) {
             LogicalType type = call.result().type();
             String name = call.function() instanceof FunctionIdentifier.BuiltIn function && !StoredValues.isOpaque(type)
@@ -78,6 +79,7 @@ record AggregateStep(Step input, int[] keys, List<Aggregate> calls) implements S
         }
     }
 
+    @SuppressWarnings("NullAway") // it loses the nullable elements in the parameter of a lambda
     private static Reduction reductionOf(String name, LogicalType type) {
         if (name.equals("AVG") && type instanceof DoubleType) {
             return rows -> (Double) sum(rows, type) / rows.size();

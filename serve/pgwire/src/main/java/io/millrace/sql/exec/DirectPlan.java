@@ -134,6 +134,7 @@ public final class DirectPlan {
     private record Result(List<ResultColumn> columns, Iterator<@Nullable Object[]> rows, long examined)
             implements Rows {
         @Override
+        @SuppressWarnings("NullAway") // it cannot see in a class file that the elements are nullable
         public @Nullable Object @Nullable [] next() {
             return rows.hasNext() ? rows.next() : null;
         }

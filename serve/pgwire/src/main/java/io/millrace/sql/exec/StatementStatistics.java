@@ -69,6 +69,7 @@ public final class StatementStatistics {
             }
 
             @Override
+            @SuppressWarnings("NullAway") // it cannot see in a class file that the elements are nullable
             public @Nullable Object @Nullable [] next() {
                 long before = System.nanoTime();
                 @Nullable Object[] row = rows.next();

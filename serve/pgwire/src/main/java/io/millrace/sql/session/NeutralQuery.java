@@ -94,6 +94,7 @@ final class NeutralQuery {
         return isWhole() ? plan(QueryPlanner::describe) : Optional.empty();
     }
 
+    @SuppressWarnings("NullAway") // it cannot see in a class file that the elements are nullable
     Optional<QueryPlanner.Choice> choose(List<@Nullable String> texts) {
         return plan(own -> own.choose(texts));
     }
