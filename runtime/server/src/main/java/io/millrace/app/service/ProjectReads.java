@@ -45,6 +45,7 @@ final class ProjectReads implements ReadPoints {
     private final Timeline timeline;
     private final ServedTables served;
     private final TableWarnings tableWarnings;
+    private final AgreedVersions agreedVersions = new AgreedVersions();
 
     ProjectReads(Timeline timeline, ServedTables served, TableWarnings tableWarnings) {
         this.tableWarnings = tableWarnings;
@@ -54,6 +55,13 @@ final class ProjectReads implements ReadPoints {
 
     @Override
     public ReadPoint read(List<ServedTable> tables, boolean includeAcknowledged) {
+        if (tables.size() > 1 && !includeAcknowledged) {
+            ReadPoint present = served.present(tables, false);
+            if (agreedVersions.contains(present.moments().values())) {
+                return new ReadPoint(
+                        present.moments(), warnings(tables).stream().distinct().toList());
+            }
+        }
         Map<String, ServedTable> byTopic = new LinkedHashMap<>();
         tables.forEach(table -> byTopic.put(table.descriptor().topic(), table));
         Read read = timeline.read(byTopic.keySet());
@@ -75,6 +83,8 @@ final class ProjectReads implements ReadPoints {
             Map<String, TableMoment> agreed = needsPoint || includeAcknowledged ? atOnePoint(read, byTopic) : Map.of();
             if (agreed == null && needsPoint) {
                 warnings.add(disagreeing(tables));
+            } else if (agreed != null && tables.size() > 1) {
+                agreedVersions.add(agreed.values());
             }
             Map<String, TableMoment> moments = new HashMap<>(agreed == null ? Map.of() : agreed);
             List<ServedTable> others = tables.stream()
