@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Counts the rows that reads touch. */
@@ -133,6 +134,30 @@ class AccessPathsTest {
             assertThat(Shop.rows(client, "SELECT indexdef FROM pg_indexes WHERE indexname = 'orders_status_total_idx'"))
                     .containsExactly(
                             "CREATE INDEX orders_status_total_idx ON public.orders USING btree (status, total DESC)");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            TIMESTAMP(6)     | '2024-05-01 10:00:00.5'
+            TIMESTAMP_LTZ(3) | '2024-05-01 10:00:00+02'
+            TIME(3)          | '10:00'
+            DECIMAL(10, 2)   | 100
+            DOUBLE           | 1e10
+            FLOAT            | 0.5
+            BYTES            | 'abc'
+            ARRAY<INT>       | '{1,2}'
+            """)
+    void aWriteByKeyFindsTheRowOfItsOwnTransaction(String type, String key) throws SQLException {
+        try (MemoryProject project = new MemoryProject()) {
+            Shop.table(project.tables, "counts", "k " + type, "n INT");
+            try (Connection client = project.connect("")) {
+                Shop.rows(client, "BEGIN; INSERT INTO counts VALUES (" + key + ", 1)");
+                Shop.rows(client, "UPDATE counts SET n = n + 1 WHERE " + key + " = k");
+                Shop.rows(client, "COMMIT; UPDATE counts SET n = n + 1 WHERE k = " + key);
+
+                assertThat(Shop.rows(client, "SELECT n FROM counts")).containsExactly("3");
+            }
         }
     }
 

@@ -49,6 +49,7 @@ final class ReadInputs {
         stable("pg_get_serial_sequence", Kind.TEXT, List.of(List.of(Kind.TEXT, Kind.TEXT)));
         changing("clock_timestamp", Kind.TIMESTAMPTZ, List.of(NONE));
         changing("nextval currval", Kind.INT8, List.of(ONE_TEXT));
+        changing("uuidv7 uuid_generate_v1 uuid_generate_v1mc", Kind.UUID, List.of(NONE));
         changing("lastval", Kind.INT8, List.of(NONE));
         changing("setval", Kind.INT8, List.of(List.of(Kind.TEXT, Kind.INT8), List.of(Kind.TEXT, Kind.INT8, Kind.BOOL)));
         changing("set_config", Kind.TEXT, List.of(List.of(Kind.TEXT, Kind.TEXT, Kind.BOOL)));
@@ -141,7 +142,7 @@ final class ReadInputs {
         return switch (call.arguments().isEmpty() ? call.name() : "") {
             case "now", "current_timestamp", "transaction_timestamp" -> now(binding);
             case "localtimestamp" -> casts.to(now(binding), Kind.TIMESTAMP);
-            case "localtime" -> casts.to(now(binding), Kind.TIME);
+            case "localtime", "current_time" -> casts.to(now(binding), Kind.TIME);
             case "current_date" -> casts.to(now(binding), Kind.DATE);
             case "random" -> BuiltIns.strict("RAND", Type.FLOAT8);
             case "gen_random_uuid", "uuid_generate_v4", "uuidv4" -> BuiltIns.strict("UUID", Type.of(Kind.UUID));

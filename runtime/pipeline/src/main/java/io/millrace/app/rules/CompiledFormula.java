@@ -18,6 +18,7 @@ import io.millrace.planner.postgres.RowBinder;
 import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.type.TimeUuids;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;

@@ -9,6 +9,7 @@ import io.millrace.sql.exec.ReadEnvironment;
 import io.millrace.sql.exec.ReadPlan;
 import io.millrace.sql.exec.ScanSelections;
 import io.millrace.sql.exec.StatementStatistics;
+import io.millrace.sql.plan.DuckDbLibrary;
 import io.millrace.sql.plan.PrintedQuery;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Rows;
@@ -171,7 +172,7 @@ public final class DuckDatabase implements AutoCloseable {
     }
 
     private DuckQuery query(List<Token> query, PlannedRun planned, QueryContext context) {
-        if (DuckDatabase.class.getResource("/org/duckdb/DuckDBDriver.class") == null) {
+        if (!DuckDbLibrary.IS_INSTALLED) {
             throw new SqlFailure(
                     SqlState.SQL_UNAVAILABLE,
                     "this query needs DuckDB, which is not installed",

@@ -62,11 +62,11 @@ public final class ChangeBuilder {
                     throw affectedTwice(key);
                 }
             } else if (syntax.verb != WriteSyntax.Verb.DELETE) {
-                @Nullable Object[] row = rules.defaults();
-                for (int i = 0; i < row.length; i++) {
-                    row[i] = i == width
-                            ? found[0]
-                            : WritePlan.isDefault(plan.assigned(i)) ? row[i] : found[keyWidth + i];
+                @Nullable Object[] row = requireNonNull(table.row(key));
+                for (int i = 0; i < width; i++) {
+                    if (!plan.assigned(i).isEmpty()) {
+                        row[i] = WritePlan.isDefault(plan.assigned(i)) ? TableRules.DEFAULT : found[keyWidth + i];
+                    }
                 }
                 rules.complete(row, environment);
                 changes.insert(row, environment);

@@ -82,6 +82,8 @@ public final class PendingWrites {
         Collection<ProjectEdits.Change> changes = keys == null
                 ? written.changes().values()
                 : keys.stream()
+                        .flatMap(key -> written.rules().encoding().keyOf(key).stream())
+                        .distinct()
                         .flatMap(key -> Stream.ofNullable(written.changes().get(key.parts())))
                         .toList();
         return changes.isEmpty()

@@ -101,8 +101,7 @@ public record PlainQuery(List<Token> tokens, List<List<Cell>> rows) {
         List<Cell> cells = new ArrayList<>();
         plan.rules().encoding().keyColumns().forEach(column -> cells.add(select(query, column, stored.apply(column))));
         for (int column = 0; !syntax.deletes() && column < table.columns().size(); column++) {
-            cells.add(select(
-                    query, column, plan.assigned(column).isEmpty() ? stored.apply(column) : plan.assigned(column)));
+            cells.add(select(query, column, plan.assigned(column).isEmpty() ? NULL : plan.assigned(column)));
         }
         return new PlainQuery(plan.withFrom(query, others, join), List.of(cells));
     }

@@ -3,7 +3,9 @@ package io.millrace.sql.edit;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.serve.log.ExactJson;
+import io.millrace.serve.store.RowKey;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.GeneratedKey;
@@ -97,6 +99,21 @@ public final class RowEncoding {
             key.set(table.primaryKey().get(i), encode(values[from + i], keyColumns.get(i)));
         }
         return new WriteSet.Key(key.toString(), texts(key));
+    }
+
+    /** A key in the spelling of this encoding; empty if no row can have it. */
+    Optional<WriteSet.Key> keyOf(RowKey other) {
+        List<@Nullable String> parts = other.parts();
+        @Nullable Object[] values = new Object[parts.size()];
+        try {
+            for (int i = 0; i < values.length; i++) {
+                values[i] =
+                        parts.get(i) == null ? null : decode(TextNode.valueOf(parts.get(i)), type(keyColumns.get(i)));
+            }
+            return Optional.of(key(values, 0));
+        } catch (SqlFailure e) {
+            return Optional.empty();
+        }
     }
 
     public WriteSet.Key keyOf(@Nullable Object[] row) {

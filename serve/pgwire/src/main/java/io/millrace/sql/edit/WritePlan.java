@@ -97,6 +97,11 @@ public final class WritePlan {
         return syntax;
     }
 
+    /** See {@link WriteSyntax#readsOthers}. */
+    public boolean readsOthers() {
+        return syntax.readsOthers();
+    }
+
     public TableRules rules() {
         return rules;
     }
@@ -257,10 +262,9 @@ public final class WritePlan {
         List<List<Token>> values = new ArrayList<>();
         for (TableColumn column : columns) {
             List<Token> given = assigned(values.size());
-            QueryBuilder value = given.isEmpty()
-                    ? new QueryBuilder().column(syntax.alias, column.name())
-                    : new QueryBuilder().cast(checked(given, column), column);
-            values.add(value.tokens());
+            values.add(new QueryBuilder()
+                    .cast(given.isEmpty() ? given : checked(given, column), column)
+                    .tokens());
         }
         return values;
     }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the expressions of a write. Each row has a value for each visible column; that of a column with {@code DEFAULT} is ignored. */
+/** Computes the expressions of a write. Each row has a value for each visible column; it is ignored if the statement assigns nothing or {@code DEFAULT}. */
 public interface WriteRows {
     /** A row that an INSERT proposes, and the one that is in its way. */
     record Conflict(@Nullable Object[] existing, @Nullable Object[] proposed) {

@@ -12,6 +12,7 @@ import io.millrace.optimizer.logical.ValuesNode;
 import io.millrace.optimizer.type.NamedType;
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.serve.store.UnreadableRowsException;
+import io.millrace.sql.plan.DuckDbLibrary;
 import io.millrace.sql.plan.KernelCalls;
 import io.millrace.sql.plan.Representation;
 import io.millrace.sql.table.Rows;
@@ -54,9 +55,9 @@ public final class DirectPlan {
     static @Nullable DirectPlan of(BoundRead query, LogicalNode rows, ReadTables tables) {
         try {
             DirectPlan plan = new DirectPlan(query, rows, tables);
-            // An input that runs twice must give the same rows, and a run that gives up must have had no effect.
+            // An input that runs twice must give the same rows, and a run that DuckDB repeats must have had no effect.
             return (plan.shared.isVolatile && plan.shared.repeatsInputs)
-                            || (plan.shared.changesSession && !isOneRow(rows))
+                            || (plan.shared.changesSession && !isOneRow(rows) && DuckDbLibrary.IS_INSTALLED)
                     ? null
                     : plan;
         } catch (NotDirectException e) {

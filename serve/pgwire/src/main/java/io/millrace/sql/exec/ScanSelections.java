@@ -17,6 +17,7 @@ import io.millrace.serve.store.Restriction;
 import io.millrace.serve.store.Row;
 import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.SortKey;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.plan.KernelCalls;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -56,6 +57,12 @@ public final class ScanSelections {
 
     public Selection ofScan(ScanNode scan) {
         return byScan.getOrDefault(scan, ALL);
+    }
+
+    /** Whether each scan of a table lists the keys that it needs. */
+    public boolean listsKeysOf(TableMoment table) {
+        Selection wanted = byTable.get(table.descriptor().name());
+        return wanted == null || wanted.where().keys(table.columns()) != null;
     }
 
     /** For a query whose scans cannot be told apart. */

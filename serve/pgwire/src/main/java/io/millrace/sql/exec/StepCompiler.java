@@ -26,7 +26,6 @@ import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.JoinType;
-import io.millrace.planner.postgres.BoundRead;
 import io.millrace.serve.table.TableDescriptor;
 import java.util.Collections;
 import java.util.HashMap;
@@ -95,7 +94,7 @@ final class StepCompiler {
         }
         for (Expression value : node.expressions()) {
             shared.isVolatile |= TermCompiler.isVolatile(value);
-            shared.changesSession |= Scalars.hasCall(value, call -> call.calls(BoundRead.SESSION_CALL));
+            shared.changesSession |= TermCompiler.changesSession(value);
         }
         if (node instanceof ScanNode scan) {
             return scan(scan, demand);

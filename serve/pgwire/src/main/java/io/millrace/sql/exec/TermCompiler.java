@@ -8,6 +8,7 @@ import static io.millrace.optimizer.logical.Scalars.operator;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.optimizer.logical.Effects;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
@@ -17,6 +18,7 @@ import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.postgres.KernelValues;
 import io.millrace.plan.postgres.PatternKernels;
 import io.millrace.planner.postgres.BoundRead;
+import io.millrace.sql.plan.DuckDbLibrary;
 import io.millrace.sql.plan.KernelCalls;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -38,11 +40,14 @@ import org.jspecify.annotations.Nullable;
 /** Compiles the expressions of one plan, whose references are registers. Nothing is generated: a small read would not repay that. */
 final class TermCompiler {
     private static final Effects EFFECTS = new Effects();
+    private static final Set<String> OF_THE_CLOCK =
+            Set.of("clock_timestamp", "uuidv7", "uuid_generate_v1", "uuid_generate_v1mc");
 
     /** A shorter list is searched value by value. */
     private static final int MIN_SORTED_LIST = 8;
 
-    private static final long MAX_DIRECT_BYTES = 1 << 20;
+    private static final long MAX_STORED_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    private static final long MAX_DIRECT_BYTES = DuckDbLibrary.IS_INSTALLED ? 1 << 20 : MAX_STORED_BYTES;
 
     private final long maxValueBytes;
     private int registers;
@@ -63,7 +68,7 @@ final class TermCompiler {
      * @param reserved how many registers the caller has numbered itself
      */
     static TermCompiler forRows(int reserved) {
-        return new TermCompiler(reserved, Runtime.getRuntime().maxMemory() / 16);
+        return new TermCompiler(reserved, MAX_STORED_BYTES);
     }
 
     private void requireSmall(long bytes) {
@@ -82,6 +87,14 @@ final class TermCompiler {
 
     static boolean isVolatile(Expression value) {
         return EFFECTS.isVolatile(value);
+    }
+
+    /** Whether it calls a function of the session that does more than read the clock. */
+    static boolean changesSession(Expression value) {
+        return Scalars.hasCall(
+                value,
+                call -> call.calls(BoundRead.SESSION_CALL)
+                        && !OF_THE_CLOCK.contains(String.valueOf(constant(operand(call, 0)))));
     }
 
     /** The name of the kernel that an expression calls; empty for anything else. */
@@ -288,6 +301,7 @@ final class TermCompiler {
             }
             case "||" -> values -> small((String) values[0] + values[1]);
             case "LIKE" -> values -> PatternKernels.like((String) values[0], (String) values[1], "\\");
+            case "POWER" -> values -> Math.pow(((Number) values[0]).doubleValue(), ((Number) values[1]).doubleValue());
             case "CHAR_LENGTH" ->
                 values -> (int) ((String) values[0]).codePoints().count();
             case "ITEM" -> values -> element((List<?>) values[0], (Integer) values[1]);

@@ -67,7 +67,7 @@ final class LockingQuery implements Prepared {
         this.skips = in.take("skip", "locked");
         this.waits = !skips && !in.take("nowait");
         plain.addAll(in.rest());
-        this.query = new PreparedQuery(session, withKeys(plain, only), declared, true);
+        this.query = new PreparedQuery(session, withKeys(plain, only), declared);
     }
 
     /** The index of the first locking clause; -1 if there is none. */

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.flink.table.api.ValidationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,7 @@ final class PreparedQuery implements Prepared {
     private final QueryPlanner planner;
     private final List<SqlType> types;
     private final ClientTypes clients;
-    private final boolean isWhole;
+    private final Binding binding;
     private final NeutralQuery neutral;
     private final boolean hasOwnTemplate;
     private final boolean asksForEpoch;
@@ -64,14 +65,19 @@ final class PreparedQuery implements Prepared {
     /** Whether the client has been told the columns that DuckDB gives for the text. */
     private boolean isDescribedAsText;
 
-    /** For a part of another statement. */
-    PreparedQuery(Session session, List<Token> tokens, List<@Nullable SqlType> declared) {
-        this(session, tokens, declared, false);
+    /** When the binder plans a query. */
+    enum Binding {
+        /** For a text that was generated for DuckDB. */
+        NEVER,
+        BY_DIALECT
     }
 
-    /** @param isWhole whether it may be planned */
-    PreparedQuery(Session session, List<Token> tokens, List<@Nullable SqlType> declared, boolean isWhole) {
-        this.isWhole = isWhole;
+    PreparedQuery(Session session, List<Token> tokens, List<@Nullable SqlType> declared) {
+        this(session, tokens, declared, Binding.BY_DIALECT);
+    }
+
+    PreparedQuery(Session session, List<Token> tokens, List<@Nullable SqlType> declared, Binding binding) {
+        this.binding = binding;
         this.session = session;
         this.tokens = tokens;
         this.clients = session.tables().clientTypes();
@@ -144,7 +150,7 @@ final class PreparedQuery implements Prepared {
     /** Null if the query is left to DuckDB's dialect. */
     <T> @Nullable T bound(Function<QueryPlanner, T> step) {
         refusal = null;
-        if (!isWhole || !planner.applies() || (hasOwnTemplate && allowsFallback())) {
+        if (binding == Binding.NEVER || !planner.applies() || (hasOwnTemplate && allowsFallback())) {
             return null;
         }
         try {
@@ -154,6 +160,23 @@ final class PreparedQuery implements Prepared {
             if (!allowsFallback()) {
                 throw withoutFallback(e);
             }
+            return null;
+        }
+    }
+
+    /** A write that lists its keys is in PostgreSQL's dialect in every project, so that it needs no DuckDB. Null for any other. */
+    QueryPlanner.@Nullable Choice boundIfByKey(List<@Nullable String> texts, QueryContext context, String table) {
+        if (planner.applies() || planner.needsEngine()) {
+            return null;
+        }
+        try {
+            QueryPlanner.Choice choice = planner.choose(texts);
+            return choice.plan()
+                            .selections(environment(choice, context))
+                            .listsKeysOf(Objects.requireNonNull(context.tables().get(table)))
+                    ? choice
+                    : null;
+        } catch (SqlFailure | ValidationException e) {
             return null;
         }
     }
@@ -354,7 +377,7 @@ final class PreparedQuery implements Prepared {
         if (refusal != null && planner.needsEngine()) {
             session.warn("DuckDB has run this query with its own functions in place of the project's: "
                     + refusal.getMessage());
-        } else if (isWhole && session.relations().isPostgres() && !DuckDatabase.readsCatalog(tokens)) {
+        } else if (binding != Binding.NEVER && session.relations().isPostgres() && !DuckDatabase.readsCatalog(tokens)) {
             session.warn(
                     "This statement has run in DuckDB's dialect, where values and types can differ from PostgreSQL's"
                             + (refusal == null ? "." : ": " + refusal.getMessage()));

@@ -56,22 +56,22 @@ final class PreparedWrite implements Prepared {
         PreparedQuery.addParameters(tokens, known);
         WritePlan first = newPlan(rules, declared);
         QueriedRows.inferTypes(session, first, known);
-        inferTypes(first.describingQuery(), false, known);
-        inferTypes(first.returning(), true, known);
+        inferTypes(first.describingQuery(), PreparedQuery.Binding.NEVER, known);
+        inferTypes(first.returning(), PreparedQuery.Binding.BY_DIALECT, known);
         return known.stream()
                 .map(type -> Objects.requireNonNullElse(type, BaseType.TEXT.single()))
                 .toList();
     }
 
     /** Fills in those of the parameters that a query has. */
-    private void inferTypes(List<Token> query, boolean mayBeBound, List<@Nullable SqlType> known) {
+    private void inferTypes(List<Token> query, PreparedQuery.Binding binding, List<@Nullable SqlType> known) {
         List<Integer> open = query.stream()
                 .filter(token -> token.kind() == Token.Kind.PARAMETER)
                 .map(Token::parameter)
                 .filter(at -> known.get(at) == null)
                 .toList();
         if (!open.isEmpty()) {
-            List<SqlType> found = new PreparedQuery(session, query, known, mayBeBound).parameterTypes();
+            List<SqlType> found = new PreparedQuery(session, query, known, binding).parameterTypes();
             open.forEach(at -> known.set(at, found.get(at)));
         }
     }
@@ -81,7 +81,7 @@ final class PreparedWrite implements Prepared {
     }
 
     private WritePlan newPlan(TableRules rules, List<@Nullable SqlType> known) {
-        return new WritePlan(syntax, rules, known, source -> new PreparedQuery(session, source, known, true)
+        return new WritePlan(syntax, rules, known, source -> new PreparedQuery(session, source, known)
                 .columns()
                 .size());
     }
@@ -109,7 +109,7 @@ final class PreparedWrite implements Prepared {
             return List.of();
         }
         WritePlan now = plan(table().rules());
-        return new PreparedQuery(session, now.returning(), new ArrayList<>(types), true).columns();
+        return new PreparedQuery(session, now.returning(), new ArrayList<>(types)).columns();
     }
 
     @Override
@@ -133,7 +133,6 @@ final class PreparedWrite implements Prepared {
             WriteSet changes = new ChangeBuilder(now, view, session.functions())
                     .build(new DirectRows(
                             now,
-                            view,
                             operands,
                             session.functions(),
                             new QueriedRows(session, now, point, operands),
@@ -159,7 +158,7 @@ final class PreparedWrite implements Prepared {
             WritePlan now, Collection<String> written, ReadPoint point, List<@Nullable Object> arguments, String tag) {
         List<@Nullable Object[]> all = new ArrayList<>();
 
-        try (Rows rows = new PreparedQuery(session, now.returning(), new ArrayList<>(types), true)
+        try (Rows rows = new PreparedQuery(session, now.returning(), new ArrayList<>(types))
                 .run(arguments, planned -> session.context(point)
                         .replacing(
                                 now.rules().descriptor(),

@@ -17,6 +17,7 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -69,7 +70,7 @@ record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands op
 
     private PreparedQuery prepare(PlainQuery query) {
         return new PreparedQuery(
-                session, query.tokens(), new ArrayList<>(operands.parameters().types()), true);
+                session, query.tokens(), new ArrayList<>(operands.parameters().types()));
     }
 
     @Override
@@ -84,19 +85,38 @@ record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands op
                         operands.parameters().values()));
     }
 
+    /** A parameter that is only assigned to a column is not in the query, and must not cause a new plan. */
+    private static List<@Nullable String> onlyUsed(List<@Nullable String> texts, PlainQuery query) {
+        List<@Nullable String> used = new ArrayList<>(Collections.nCopies(texts.size(), null));
+        for (Token token : query.tokens()) {
+            if (token.kind() == Token.Kind.PARAMETER) {
+                used.set(token.parameter(), texts.get(token.parameter()));
+            }
+        }
+        return used;
+    }
+
     private Rows compute(PlainQuery query, boolean isOfConflicts, Function<ScanSelections, Rows> asText) {
         Operands.Parameters given = operands.parameters();
         PreparedQuery prepared = prepare(query);
         List<@Nullable String> texts = prepared.texts(given.values());
-        QueryContext context = session.context(point);
-        QueryPlanner.Choice planned = prepared.bound(planner -> planner.choose(texts));
+        List<@Nullable String> used = onlyUsed(texts, query);
+        QueryPlanner.Choice planned = prepared.bound(planner -> planner.choose(used));
+        if (planned == null && !plan.readsOthers()) {
+            planned = prepared.boundIfByKey(
+                    used,
+                    session.contextOfOnly(point),
+                    plan.rules().descriptor().name());
+        }
+        QueryContext context =
+                planned == null || plan.readsOthers() ? session.context(point) : session.contextOfOnly(point);
         Optional<UnaryOperator<Rows>> assignment = planned == null
                 ? Optional.empty()
                 : query.assignment(Lists.map(planned.plan().bound().types(), Type::sql), operands, session.functions());
         if (planned != null && assignment.isPresent()) {
             return assignment
                     .get()
-                    .apply(prepared.run(planned, texts, planned.plan().columnsFor(ClientTypes.TEXT), context));
+                    .apply(prepared.run(planned, used, planned.plan().columnsFor(ClientTypes.TEXT), context));
         }
         return prepared.checked(
                 asText.apply(prepared.selections(texts, context)), plan.expressions(isOfConflicts), texts);

@@ -297,7 +297,7 @@ public final class Session implements AutoCloseable {
         } else if (WriteSyntax.matches(statement)) {
             return new PreparedWrite(this, writes(verb.equals("WITH") ? "a write" : verb), statement, declared);
         } else if (tokens.takeAny("select", "with", "values", "table", "from", "(", "explain")) {
-            return new PreparedQuery(this, statement, declared, true);
+            return new PreparedQuery(this, statement, declared);
         } else if (tokens.take("subscribe")) {
             return new PreparedSubscription(this, statement, declared);
         } else if (editor != null && tokens.peek().isOneOf(Set.of("grant", "revoke"))) {

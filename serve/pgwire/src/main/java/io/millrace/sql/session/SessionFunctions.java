@@ -12,6 +12,7 @@ import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.TextValues;
+import io.millrace.sql.type.TimeUuids;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashMap;
@@ -111,6 +112,8 @@ final class SessionFunctions implements RowExpression.Environment, SessionCaller
                                         .orElse(null);
                     case "statement_timestamp" -> statementStart();
                     case "clock_timestamp" -> Instant.now();
+                    case "uuidv7" -> TimeUuids.version7(Instant.now());
+                    case "uuid_generate_v1", "uuid_generate_v1mc" -> TimeUuids.version1(Instant.now());
                     case "pg_stat_activity" ->
                         JsonValues.write(others().map(other -> other.row(isOwnOrOperator(other)))
                                 .toList());

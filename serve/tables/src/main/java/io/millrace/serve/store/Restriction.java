@@ -149,11 +149,11 @@ public record Restriction(List<Conjunction> alternatives) {
         return false;
     }
 
-    /** The only keys of a table whose rows can pass; null if it does not list them, or if a key can be spelled in several ways. */
+    /** The only keys of a table whose rows can pass; null if it does not list them. A producer may spell a time or a fraction in another way. */
     public @Nullable Set<RowKey> keys(RowSnapshot table) {
         Set<RowKey> all = new LinkedHashSet<>();
         for (Conjunction alternative : alternatives) {
-            List<RowKey> keys = table.codec().hasOneKeySpelling() ? alternative.keys(table.codec()) : null;
+            List<RowKey> keys = alternative.keys(table.codec());
             if (keys == null) {
                 return null;
             }
