@@ -137,7 +137,7 @@ class LauncherTest {
 
         assertThat(upWith("-Xmx512m")).contains("native.jvmoptions -XX:NewSize=128m -XX:MaxNewSize=128m ");
         assertThat(upWith("-Xmx4g -Xmx268435456")).contains("-XX:MaxNewSize=64m ");
-        assertThat(upWith("-Xmx4g")).contains("-XX:MaxNewSize=512m ");
+        assertThat(upWith("-Xmx4g")).contains("-XX:MaxNewSize=819m -XX:SurvivorRatio=6 ");
         assertThat(upWith("-Xmx32g")).contains("-XX:MaxNewSize=1024m ");
         for (String options : List.of("-Xmx1G", "-Xmx1t", "-Xmxlarge", "-Xmx")) {
             assertThat(upWith(options))

@@ -4,13 +4,14 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Divides the processors among three kinds of work. Short reads and the epochs of current views never wait here. While there are any, scans
  * and pipelines with a backlog leave them a part of the machine. Those two get equal shares of the rest, and either takes all of it when the
  * other is idle.
  *
- * <p>Java cannot lower the priority of a thread on Linux. So backlogs get fewer threads of the {@link Scheduler}, and a scan pauses after it
+ * <p>Backlogs get fewer threads of the {@link Scheduler}, with a {@linkplain ThreadPriorities low priority}, and a scan pauses after it
  * has used more than its share. Thread-safe.
  */
 public final class CpuShares {
@@ -90,6 +91,15 @@ public final class CpuShares {
     /** A short read has run, or an epoch of a view that is current. */
     public void noteUrgent() {
         urgentNanos = machine.nanos();
+    }
+
+    /** Runs long work with the priority of a backlog, perhaps on another thread, and waits for it. */
+    public <T> T runAsBacklog(Supplier<T> work) {
+        return lowersBacklogs() ? ThreadPriorities.runLowered(work) : work.get();
+    }
+
+    boolean lowersBacklogs() {
+        return ThreadPriorities.ARE_ENABLED && machine.nanos() - urgentNanos < ACTIVE_NANOS;
     }
 
     public Turn scan() {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -65,8 +66,9 @@ public final class Scheduler {
 
     // Guarded by this.
     private final List<Job> jobs = new ArrayList<>();
-    private final Lane light = new Lane(threads -> threads);
-    private final Lane heavy = new Lane(CpuShares.ofProcess()::threadsForBacklog);
+    private final Lane light = new Lane(threads -> threads, () -> false);
+    private final Lane heavy =
+            new Lane(CpuShares.ofProcess()::threadsForBacklog, CpuShares.ofProcess()::lowersBacklogs);
     private final List<Worker> busy = new ArrayList<>();
 
     /** The most recently used first, so that the others can end. */
@@ -82,13 +84,15 @@ public final class Scheduler {
     private final class Lane {
         final ArrayDeque<Job> queue = new ArrayDeque<>();
         final IntUnaryOperator share;
+        final BooleanSupplier wantsLowPriority;
         int running;
 
         // Of those, the ones that do not count toward the parallelism.
         int blocked;
         int slow;
 
-        Lane(IntUnaryOperator share) {
+        Lane(IntUnaryOperator share, BooleanSupplier wantsLowPriority) {
+            this.wantsLowPriority = wantsLowPriority;
             this.share = share;
         }
 
@@ -107,7 +111,7 @@ public final class Scheduler {
         /** Gives queued jobs to further threads, as far as the parallelism allows. */
         void dispatch(long now) {
             while (!queue.isEmpty() && counted() < limit() && busy.size() < maxThreads) {
-                Worker worker = idle.isEmpty() ? new Worker() : idle.pop();
+                Worker worker = freeWorker(wantsLowPriority.getAsBoolean());
                 busy.add(worker);
                 running++;
                 worker.lane = this;
@@ -263,6 +267,16 @@ public final class Scheduler {
         }
     }
 
+    private Worker freeWorker(boolean hasLowPriority) {
+        for (Worker worker : idle) {
+            if (worker.hasLowPriority == hasLowPriority) {
+                idle.remove(worker);
+                return worker;
+            }
+        }
+        return new Worker(hasLowPriority);
+    }
+
     private Lane laneOf(Job job) {
         return job.hasBacklog.getAsBoolean() ? heavy : light;
     }
@@ -356,7 +370,9 @@ public final class Scheduler {
         }
         worker.countAgain();
         Lane lane = worker.lane;
-        if (lane.queue.isEmpty() || lane.counted() > lane.limit()) {
+        if (lane.queue.isEmpty()
+                || lane.counted() > lane.limit()
+                || worker.hasLowPriority != lane.wantsLowPriority.getAsBoolean()) {
             worker.job = null;
             lane.running--;
             busy.remove(worker);
@@ -382,7 +398,13 @@ public final class Scheduler {
         private Standing standing = Standing.COUNTED;
         private long sinceNanos;
         private int blockedLooks;
-        private final Thread thread = startThread(name, this::work);
+        private final boolean hasLowPriority;
+        private final Thread thread;
+
+        Worker(boolean hasLowPriority) {
+            this.hasLowPriority = hasLowPriority;
+            this.thread = startThread(name, this::work);
+        }
 
         Scheduler scheduler() {
             return Scheduler.this;
@@ -399,6 +421,9 @@ public final class Scheduler {
 
         private void work() {
             CURRENT.set(this);
+            if (hasLowPriority) {
+                ThreadPriorities.lower();
+            }
             long cpuNanos = cpuNanos();
             for (Job next = awaitJob(); next != null; next = awaitJob()) {
                 long startNanos = nowNanos();

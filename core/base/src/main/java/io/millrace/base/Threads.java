@@ -62,7 +62,14 @@ public final class Threads {
     }
 
     private static Thread create(String name, Runnable task, boolean daemon, long stackBytes) {
-        Thread thread = new Thread(null, task, name, stackBytes);
+        Thread thread = new Thread(null, task, name, stackBytes) {
+            @Override
+            @SuppressWarnings("UnsynchronizedOverridesSynchronized") // another thread may need the monitor
+            public void start() {
+                ThreadPriorities.runAtNormal(super::start);
+            }
+        };
+        thread.setPriority(Thread.NORM_PRIORITY);
         thread.setDaemon(daemon);
         thread.setUncaughtExceptionHandler(Threads::report);
         return thread;

@@ -116,6 +116,7 @@ final class ImageSystem {
             addOptions(lines, app.resolve("program-24.jvmoptions"));
         }
         addOptions(lines, app.resolve("native.jvmoptions"));
+        addOptions(lines, app.resolve("linux.jvmoptions"));
         files.add(new PackedFile("usr/bin/millrace", made.resolve("bin/millrace"), true));
         files.add(new PackedFile("usr/lib/libapplauncher.so", made.resolve("lib/libapplauncher.so"), true));
         files.add(new PackedFile(

@@ -120,6 +120,7 @@ public final class Packages {
         List<PackedFile> found = new ArrayList<>(List.of(
                 new PackedFile("README.md", root.resolve("README.md")),
                 new PackedFile("CHANGELOG.md", root.resolve("CHANGELOG.md")),
+                new PackedFile("app/linux.jvmoptions", root.resolve("app/linux.jvmoptions")),
                 new PackedFile("app/native.jvmoptions", root.resolve("app/native.jvmoptions")),
                 new PackedFile("app/program.jvmoptions", root.resolve("app/program.jvmoptions")),
                 new PackedFile("app/program-24.jvmoptions", root.resolve("app/program-24.jvmoptions")),

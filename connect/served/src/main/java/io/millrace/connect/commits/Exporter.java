@@ -1,16 +1,19 @@
 package io.millrace.connect.commits;
 
+import io.millrace.base.CpuShares;
 import io.millrace.base.DiskSpace;
 import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
 import io.millrace.dataflow.Steps;
 import io.millrace.kafka.LocalLog;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
@@ -22,6 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Exporter {
     private static final Logger LOG = LoggerFactory.getLogger(Exporter.class);
     private static final long RETRY_MILLIS = 500;
+    private static final long LARGE_ROUND_ROWS = 30_000;
 
     /** How many times as large as its columns the JSON of a row is taken to be, at most. */
     private static final int JSON_FACTOR = 16;
@@ -78,9 +82,7 @@ final class Exporter {
         try {
             log.awaitWritable();
             CommitQueue.Round present = round == null ? begin(queue.take()) : round;
-            long cpuNanos = threads.getCurrentThreadCpuTime();
-            long correctionNanos = carryOut(present);
-            queue.finish(present, Math.max(0, threads.getCurrentThreadCpuTime() - cpuNanos + correctionNanos));
+            queue.finish(present, isLarge(present) ? carryOutAsBacklog(present) : carryOut(present));
             round = null;
             if (problem != null) {
                 LOG.info("Served tables are exported to their topics again.");
@@ -106,8 +108,31 @@ final class Exporter {
         return next;
     }
 
-    /** Returns the sum of what {@link Export#write} does. */
+    private static boolean isLarge(CommitQueue.Round round) {
+        return round.due().commits().values().stream()
+                        .flatMap(List::stream)
+                        .mapToLong(Commit::rows)
+                        .sum()
+                >= LARGE_ROUND_ROWS;
+    }
+
+    private long carryOutAsBacklog(CommitQueue.Round present) throws IOException {
+        try {
+            return CpuShares.ofProcess().runAsBacklog(() -> {
+                try {
+                    return carryOut(present);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        }
+    }
+
+    /** Returns its CPU time, with the corrections of {@link Export#write}. */
     private long carryOut(CommitQueue.Round present) throws IOException {
+        long cpuNanos = threads.getCurrentThreadCpuTime();
         DiskSpace space = log.diskSpace();
         if (!writers.isEmpty() && space.isCritical() && queue.pendingBytes() * JSON_FACTOR > space.freeBytes()) {
             throw new IOException(space.problem()); // Kafka does not survive a full disk
@@ -131,7 +156,7 @@ final class Exporter {
         for (; !retired.isEmpty(); retired.remove()) {
             retired.element().delete();
         }
-        return correctionNanos;
+        return Math.max(0, threads.getCurrentThreadCpuTime() - cpuNanos + correctionNanos);
     }
 
     /** What was not exported stays for the next start. */
