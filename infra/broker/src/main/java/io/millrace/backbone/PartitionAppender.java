@@ -77,6 +77,11 @@ final class PartitionAppender implements LogAppender {
     }
 
     @Override
+    public boolean allowsCompression() {
+        return log.config().compressionType == BrokerCompressionType.PRODUCER;
+    }
+
+    @Override
     public void append(ByteBuffer batches) throws IOException {
         int epoch = leaderEpoch();
         int start = 0;

@@ -27,6 +27,9 @@ public interface LogAppender {
     /** Whether the topic's settings have the broker store a producer's records unchanged, and accept them with or without keys as given. */
     boolean storesUnchanged(boolean hasKeys);
 
+    /** Whether its settings leave the compression of batches to their writer. */
+    boolean allowsCompression();
+
     /**
      * Appends record batches at the offsets that they have, which may leave gaps. Consumers do not see them before {@link #publish}.
      *

@@ -47,6 +47,7 @@ public final class RecordBatches {
     private static final int TRANSACTIONAL = 0x10;
     private static final int CONTROL = 0x20;
 
+    static final short GZIP = 1;
     static final short LZ4 = 3;
 
     public static final byte VERSION = 2;
@@ -284,7 +285,7 @@ public final class RecordBatches {
 
     private static Compression compression(int codec) throws IOException {
         return switch (codec) {
-            case 1 -> Compression.gzip().build();
+            case GZIP -> Compression.gzip().build();
             case 2 -> Compression.snappy().build();
             case LZ4 -> Compression.lz4().build();
             case 4 -> Compression.zstd().build();

@@ -38,6 +38,7 @@ final class CommitQueue {
 
     private CompletableFuture<Void> nextRound = new CompletableFuture<>();
     private boolean isRoundWanted;
+    private boolean wasRoundWanted;
     private boolean isAllWanted;
     private boolean isExporting;
     private boolean isClosed;
@@ -144,6 +145,11 @@ final class CommitQueue {
         return nextRound;
     }
 
+    /** Whether somebody waits for the present round, or for the next. */
+    synchronized boolean isAwaited() {
+        return wasRoundWanted || isRoundWanted || isClosed || isFull();
+    }
+
     /** The writer commits no more, and gives up its topics after the next round. */
     synchronized void release(LogWriter writer) {
         if (writer.markReleased()) {
@@ -199,6 +205,7 @@ final class CommitQueue {
         Round round = new Round(due, retired, List.copyOf(released), nextRound);
         released.clear();
         nextRound = new CompletableFuture<>();
+        wasRoundWanted = isRoundWanted;
         isRoundWanted = false;
         isAllWanted = false;
         isExporting = true;

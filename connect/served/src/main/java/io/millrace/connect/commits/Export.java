@@ -35,14 +35,30 @@ final class Export {
     private static final long CLEANER_ROW_NANOS = 2_000;
 
     private final LocalLog log;
+    private final Encoder encoder;
     private final Map<ByteBuffer, LogWriter.Marker> markers = new LinkedHashMap<>();
     private final Set<ReservedTopic> unsynced = new HashSet<>();
 
     /** The epoch logs whose records only the commit log protects. */
     private final Set<Path> epochLogs = new HashSet<>();
 
+    /** The encoding of one chunk, which is most of the work. */
+    interface Encoding {
+        void run() throws IOException;
+    }
+
+    /** Runs it, perhaps on another thread, and waits for it. */
+    interface Encoder {
+        void run(Encoding encoding) throws IOException;
+    }
+
     Export(LocalLog log) {
+        this(log, Encoding::run);
+    }
+
+    Export(LocalLog log, Encoder encoder) {
         this.log = log;
+        this.encoder = encoder;
     }
 
     /**
@@ -74,7 +90,7 @@ final class Export {
                         Chunk.Selection selection = coalescing == null
                                 ? new Chunk.Selection(null, commit.header(), commit.endsTopic(chunk))
                                 : coalescing.selection(chunk);
-                        chunk.topic().export().add(chunk, commit, selection);
+                        encoder.run(() -> chunk.topic().export().add(chunk, commit, selection));
                     }
                 }
             }

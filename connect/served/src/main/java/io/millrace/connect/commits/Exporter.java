@@ -44,10 +44,14 @@ final class Exporter {
     private final Queue<CommitFile> retired = new ArrayDeque<>();
     private CommitQueue.@Nullable Round round;
 
+    // Of the present round.
+    private boolean isLargeRound;
+    private long otherThreadsNanos;
+
     Exporter(LocalLog log, CommitQueue queue, Predicate<String> needsEveryChange) {
         this.log = log;
         this.queue = queue;
-        this.export = new Export(log);
+        this.export = new Export(log, this::encode);
         this.needsEveryChange = needsEveryChange;
     }
 
@@ -82,7 +86,7 @@ final class Exporter {
         try {
             log.awaitWritable();
             CommitQueue.Round present = round == null ? begin(queue.take()) : round;
-            queue.finish(present, isLarge(present) ? carryOutAsBacklog(present) : carryOut(present));
+            queue.finish(present, carryOut(present));
             round = null;
             if (problem != null) {
                 LOG.info("Served tables are exported to their topics again.");
@@ -116,14 +120,22 @@ final class Exporter {
                 >= LARGE_ROUND_ROWS;
     }
 
-    private long carryOutAsBacklog(CommitQueue.Round present) throws IOException {
+    /** A large round is a backlog, until a consumer or a pipeline waits for it. */
+    private void encode(Export.Encoding encoding) throws IOException {
+        if (!isLargeRound || queue.isAwaited()) {
+            encoding.run();
+            return;
+        }
+        Thread own = Thread.currentThread();
         try {
-            return CpuShares.ofProcess().runAsBacklog(() -> {
+            otherThreadsNanos += CpuShares.ofProcess().runAsBacklog(() -> {
+                long before = threads.getCurrentThreadCpuTime();
                 try {
-                    return carryOut(present);
+                    encoding.run();
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
+                return Thread.currentThread().equals(own) ? 0 : threads.getCurrentThreadCpuTime() - before;
             });
         } catch (UncheckedIOException e) {
             throw Objects.requireNonNull(e.getCause());
@@ -132,6 +144,8 @@ final class Exporter {
 
     /** Returns its CPU time, with the corrections of {@link Export#write}. */
     private long carryOut(CommitQueue.Round present) throws IOException {
+        isLargeRound = isLarge(present);
+        otherThreadsNanos = 0;
         long cpuNanos = threads.getCurrentThreadCpuTime();
         DiskSpace space = log.diskSpace();
         if (!writers.isEmpty() && space.isCritical() && queue.pendingBytes() * JSON_FACTOR > space.freeBytes()) {
@@ -156,7 +170,7 @@ final class Exporter {
         for (; !retired.isEmpty(); retired.remove()) {
             retired.element().delete();
         }
-        return Math.max(0, threads.getCurrentThreadCpuTime() - cpuNanos + correctionNanos);
+        return Math.max(0, threads.getCurrentThreadCpuTime() - cpuNanos + otherThreadsNanos + correctionNanos);
     }
 
     /** What was not exported stays for the next start. */

@@ -1,6 +1,7 @@
 package io.millrace.connect.commits;
 
 import io.millrace.connect.records.RecordBatchWriter;
+import io.millrace.kafka.BatchHeaders;
 import io.millrace.kafka.LogAppender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -91,7 +92,7 @@ final class TopicExport {
         }
         RecordBatchWriter.shift(batches, displacement[number]);
         try {
-            partition.append(batches);
+            partition.append(partition.allowsCompression() ? BatchHeaders.withWideRowsCompressed(batches) : batches);
         } finally {
             done[number] = partition.endOffset() - displacement[number];
             out[number].clear();

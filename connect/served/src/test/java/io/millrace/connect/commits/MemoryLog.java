@@ -156,6 +156,11 @@ final class MemoryLog extends LocalLog {
         }
 
         @Override
+        public boolean allowsCompression() {
+            return true;
+        }
+
+        @Override
         public void append(ByteBuffer bytes) throws IOException {
             for (List<Row> batch : parse(bytes)) {
                 beforeChange.run();

@@ -50,6 +50,8 @@ import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.apache.flink.types.RowKind;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -455,6 +457,42 @@ class CommitLogTest {
                 .isEqualTo(IntStream.range(0, rows)
                         .mapToObj(row -> json(padding, row))
                         .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"producer", "uncompressed"})
+    void manyWideRowsAreCompressedUnlessTheTopicForbidsIt(String compression) throws Exception {
+        String padding = "x".repeat(400);
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()))) {
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1)
+                            .configs(Map.of("cleanup.policy", "compact", "compression.type", compression))))
+                    .all()
+                    .get();
+            try (Table table = new Table()) {
+                table.write(
+                        1,
+                        IntStream.range(0, 2_000)
+                                .mapToObj(row -> count(row + padding, row))
+                                .toList());
+            }
+
+            assertThat(values())
+                    .isEqualTo(IntStream.range(0, 2_000)
+                            .mapToObj(row -> json(row + padding, row))
+                            .toList());
+            int node = admin.describeCluster().nodes().get().iterator().next().id();
+            long bytes = admin.describeLogDirs(List.of(node))
+                    .allDescriptions()
+                    .get()
+                    .get(node)
+                    .values()
+                    .iterator()
+                    .next()
+                    .replicaInfos()
+                    .get(new TopicPartition(topic, 0))
+                    .size();
+            assertThat(bytes < 500_000).as("%s bytes", bytes).isEqualTo(compression.equals("producer"));
+        }
     }
 
     /** As the marker of a transaction that had no record in the partition would: the broker does not announce those. */
