@@ -35,6 +35,9 @@ public final class MemoryBudget {
     /** How many times more an owner may hold while it is {@linkplain Account#setLoading loading}. */
     private static final int LOADING_WEIGHT = 32;
 
+    /** Loads make room for owners that are late to spill once these exceed the budget by this fraction. */
+    private static final int TOLERANCE_DIVISOR = 8;
+
     private static final Pattern SIZE = Pattern.compile("(\\d{1,12})\\s*([kmg]?)b?");
 
     private static @Nullable MemoryBudget process;
@@ -48,6 +51,9 @@ public final class MemoryBudget {
 
     /** Owners that hold more than this have to move data to disk. */
     private volatile long levelBytes = Long.MAX_VALUE;
+
+    /** What all owners together hold beyond the budget and its tolerance. */
+    private volatile long overdraftBytes;
 
     /** What kind of thing holds memory. */
     public enum Kind {
@@ -162,6 +168,7 @@ public final class MemoryBudget {
             account.usage = usage;
             minShareBytes = limitBytes / Math.max(MIN_SHARE_DIVISOR, 4 * accounts.size());
             long available = limitBytes - Math.min(limitBytes / 2, inFlightBytes.getAsLong() + waitingRows.usedBytes());
+            overdraftBytes = Math.max(0, totalBytes - available - limitBytes / TOLERANCE_DIVISOR);
             levelBytes = totalBytes <= available ? Long.MAX_VALUE : level(available);
             if (levelBytes != Long.MAX_VALUE) {
                 accounts.stream()
@@ -218,10 +225,22 @@ public final class MemoryBudget {
             }
         }
 
-        /** How much the owner may hold; {@link Long#MAX_VALUE} while everything fits. */
+        /**
+         * How much the owner may hold; {@link Long#MAX_VALUE} while everything fits. A load only gets memory that others have really freed: a pipeline that
+         * waits for its sink, or a table behind another one's checkpoint, can take minutes to spill.
+         */
         public long allowedBytes() {
             long level = levelBytes;
-            return level == Long.MAX_VALUE ? level : Math.max(level * weight, usage.pinnedBytes() + minShareBytes);
+            if (level == Long.MAX_VALUE) {
+                return level;
+            }
+            Usage own = usage;
+            long share = level * weight;
+            long overdraft = overdraftBytes;
+            if (overdraft > 0 && weight == LOADING_WEIGHT) {
+                share = Math.min(share, Math.max(own.memoryBytes() - overdraft, limitBytes / MIN_SHARE_DIVISOR));
+            }
+            return Math.max(share, own.pinnedBytes() + minShareBytes);
         }
 
         @Override

@@ -59,10 +59,27 @@ class MemoryBudgetTest {
 
         loading.setLoading(true);
         assertThat(resting.allowedBytes()).isEqualTo(700);
+        resting.report(700, 0, 0);
         assertThat(loading.allowedBytes()).isGreaterThan(2_500);
 
+        resting.report(3_000, 0, 0);
         loading.setLoading(false);
         assertThat(loading.allowedBytes()).isEqualTo(1_600);
+    }
+
+    @Test
+    void aLoadOnlyGetsWhatOthersHaveFreed() {
+        Account late = open("late");
+        Account loading = open("loading");
+        late.report(3_000, 0, 0);
+        loading.setLoading(true);
+
+        loading.report(1_000, 0, 0);
+        assertThat(late.allowedBytes()).isEqualTo(2_200);
+        assertThat(loading.allowedBytes()).isEqualTo(600);
+
+        late.report(2_200, 0, 0);
+        assertThat(loading.allowedBytes()).isGreaterThan(1_000);
     }
 
     @Test
