@@ -2,6 +2,7 @@ package io.millrace.serve.store;
 
 import io.millrace.serve.store.RowLayout.Field;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
@@ -14,6 +15,9 @@ final class BatchWriter {
     /** For fewer rows, separate passes that fill the cache cost more than they save. */
     private static final int MIN_PREFETCHED_ROWS = 8;
 
+    /** In place of the sequence number that a key keeps. */
+    private static final long CHANGED = -1;
+
     private static final int ROW_MASK = RowTable.SEGMENT_ROWS - 1;
 
     private final RowTable table;
@@ -23,6 +27,7 @@ final class BatchWriter {
     private final int[] keyColumns;
     private final int sequenceVector;
     private final int lengthVector;
+    private final int verbatimVector;
     private final int verbatimKeyVector;
 
     private final List<SegmentWriter> halfDeleted = new ArrayList<>();
@@ -43,6 +48,7 @@ final class BatchWriter {
         this.keyColumns = cells.keyColumns();
         this.sequenceVector = layout.vector(Field.SEQUENCE);
         this.lengthVector = layout.vector(Field.JSON_LENGTH);
+        this.verbatimVector = layout.vector(Field.VERBATIM);
         this.verbatimKeyVector = layout.vector(Field.KEY);
     }
 
@@ -141,9 +147,12 @@ final class BatchWriter {
             slot = keys.nextSlot(hash, slot);
         }
         boolean isDeletion = cells.isDeletion(row);
-        boolean hadRow = slot >= 0 || (table.hasColdKeys() && deleteCold(row));
+        Row cold = slot < 0 && table.hasColdKeys() ? table.findCold(cells.key(row)) : null;
+        boolean hadRow = slot >= 0 || cold != null;
+        long keptSequence = cold == null ? CHANGED : deleteCold(cold, row);
         if (slot >= 0) {
             int old = keys.location(slot);
+            keptSequence = isDeletion ? CHANGED : sequenceIfSame(old, row);
             if (isDeletion && keepsRemoved) {
                 cells.setRemoved(row, table.rowAt(old).detach());
             }
@@ -157,12 +166,25 @@ final class BatchWriter {
         } else if (!isDeletion) {
             keys.add(hash, nextLocation);
         }
-        if (hadRow || !isDeletion) {
+        if (keptSequence == CHANGED && (hadRow || !isDeletion)) {
             cells.setChanged(row, ++sequence, hadRow);
         }
         if (!isDeletion) {
-            table.segmentAt(nextLocation++).vectors()[sequenceVector].addNumber(sequence);
+            table.segmentAt(nextLocation++)
+                    .vectors()[sequenceVector]
+                    .addNumber(keptSequence == CHANGED ? sequence : keptSequence);
         }
+    }
+
+    /** A row that has the values of the stored one gets its new origin, but is no change. Values that change tend to come last. */
+    private long sequenceIfSame(int location, int row) {
+        ColumnVector[] vectors = table.segmentAt(location).vectors();
+        int stored = location & ROW_MASK;
+        boolean isSame = vectors[lengthVector].number(stored) == cells.jsonLength(row);
+        for (int column = cells.layout().visibleColumns() - 1; isSame && column >= 0; column--) {
+            isSame = cells.hasCellOf(column, row, vectors[column], stored);
+        }
+        return isSame && vectors[verbatimVector].isEmpty(stored) ? vectors[sequenceVector].number(stored) : CHANGED;
     }
 
     /** Equal cells imply equal keys, unless the stored key is verbatim; keys may be equal without them. */
@@ -176,17 +198,17 @@ final class BatchWriter {
         return hasCells || table.rowAt(location).key().equals(cells.key(row));
     }
 
-    /** Whether the key had a row on disk. */
-    private boolean deleteCold(int row) {
-        Row old = table.findCold(cells.key(row));
-        if (old == null) {
-            return false;
-        }
+    /** Returns the sequence number that the key keeps. */
+    private long deleteCold(Row old, int row) {
         if (keepsRemoved && cells.isDeletion(row)) {
             cells.setRemoved(row, old.detach());
         }
+        boolean isSame = !cells.isDeletion(row)
+                && old.jsonLength() == cells.jsonLength(row)
+                && Arrays.equals(old.json(), cells.json(row));
+        long kept = isSame ? old.sequence() : CHANGED;
         delete(Objects.requireNonNull(table.segmentWithId(old.segmentId())), old.number(), old.jsonLength());
-        return true;
+        return kept;
     }
 
     private void delete(SegmentWriter segment, int row, int jsonLength) {

@@ -1,7 +1,9 @@
 package io.millrace.serve.store;
 
 import io.millrace.serve.store.RowLayout.Field;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A stored row. Its JSON is made on request. */
@@ -47,6 +49,20 @@ public final class Row {
             }
         }
         return true;
+    }
+
+    /** Whether readers get the same from both. */
+    public boolean hasValuesOf(DecodedRow other) {
+        if (jsonLength() != other.json().length) {
+            return false;
+        }
+        boolean hasCells = !other.isVerbatim() && reader.bytes(Field.VERBATIM, row).length == 0;
+        for (int column = reader.codec().layout().visibleColumns() - 1; hasCells && column >= 0; column--) {
+            if (!Objects.deepEquals(cell(column), other.cells()[column])) {
+                return false;
+            }
+        }
+        return hasCells || Arrays.equals(json(), other.json());
     }
 
     long segmentId() {

@@ -11,7 +11,6 @@ import io.millrace.serve.store.RowTable;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.RecordDecoder.Write;
 import io.millrace.serve.table.TableChange.Operation;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.apache.flink.table.types.logical.RowType;
@@ -39,11 +38,19 @@ final class RowWriter {
         this.hasHiddenKey = table.hasHiddenKey();
     }
 
-    /** @throws UnreadableRowsException if the key's row is on disk and cannot be read */
+    /**
+     * A row that is as it was gets only its new origin, and is no change.
+     *
+     * @throws UnreadableRowsException if the key's row is on disk and cannot be read
+     */
     void write(RowTable rows, Write write) {
         RowKey key = write.key();
         DecodedRow row = write.row();
-        if (row != null) {
+        Row before = row == null || key == null ? null : rows.get(key);
+        if (row != null && before != null && before.hasValuesOf(row)) {
+            memory.noteAppended(1, row.json().length);
+            rows.put(row, origin(write.record(), before.origin().sequence()));
+        } else if (row != null) {
             memory.noteAppended(1, row.json().length);
             RowOrigin origin = origin(write.record(), feed.sequence() + 1);
             Operation operation = rows.put(row, origin) ? Operation.UPDATE : Operation.INSERT;
@@ -58,18 +65,6 @@ final class RowWriter {
             if (rows.remove(key) && !feed.skipChange()) {
                 feed.tell(Operation.DELETE, write, null, affected);
             }
-        }
-    }
-
-    /** Like {@link #write}, but a row that is as it was gets only its new origin, and is no change. */
-    void writeUnlessSame(RowTable rows, Write write) {
-        DecodedRow row = write.row();
-        Row before = row == null ? null : rows.get(Objects.requireNonNull(write.key()));
-        if (row != null && before != null && Arrays.equals(row.json(), before.json())) {
-            memory.noteAppended(1, row.json().length);
-            rows.put(row, origin(write.record(), before.origin().sequence()));
-        } else {
-            write(rows, write);
         }
     }
 

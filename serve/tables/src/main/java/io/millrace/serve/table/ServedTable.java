@@ -489,7 +489,7 @@ public final class ServedTable {
             long before = feed.sequence();
             try {
                 done.drain(record -> {
-                    writer.writeUnlessSame(rows, decodeAgain(record));
+                    writer.write(rows, decodeAgain(record));
                     memory.makeRoom();
                 });
             } catch (UnreadableRowsException e) {
