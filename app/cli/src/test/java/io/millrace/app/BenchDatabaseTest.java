@@ -36,6 +36,7 @@ class BenchDatabaseTest {
                         "/firstLoad/cpuSeconds",
                         "/footprint/stateBytes",
                         "/footprint/diskBytes",
+                        "/purchase/cpuMillis",
                         "/restart/cpuSeconds",
                         "/reads/5/cpuMillis"))
                 .allMatch(measure -> result.at(measure).asDouble() > 0);

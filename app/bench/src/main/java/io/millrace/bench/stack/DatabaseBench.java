@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.FileTrees;
 import io.millrace.bench.stack.DatabaseResult.Cost;
 import io.millrace.bench.stack.DatabaseResult.Footprint;
+import io.millrace.bench.stack.DatabaseResult.Purchase;
 import io.millrace.bench.stack.DatabaseResult.Steady;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -101,8 +102,11 @@ public final class DatabaseBench {
         long databaseBytes = shop.bytes();
         progress.accept("PostgreSQL: COPY and CREATE MATERIALIZED VIEW ...");
         Reading idle = Reading.of(postgres.process());
-        shop.copyAndMaterialize();
-        Cost reference = Reading.of(postgres.process()).since(idle);
+        shop.copy();
+        Reading copied = Reading.of(postgres.process());
+        shop.materialize();
+        Reading materialized = Reading.of(postgres.process());
+        Cost reference = materialized.since(idle);
 
         progress.accept("Millrace: import and first load ...");
         server.importFrom(postgres);
@@ -114,6 +118,8 @@ public final class DatabaseBench {
         progress.accept("Millrace: transactions ...");
         commitSteadily(); // warms up the code for updates
         Steady steady = commitSteadily();
+        Purchase purchase = new Purchase(
+                cpuMillisOfPurchase(), 1e3 * materialized.since(copied).cpuSeconds());
         Footprint footprint = footprint(); // before the comparison loads DuckDB
         compare("before the restart");
 
@@ -133,6 +139,7 @@ public final class DatabaseBench {
                 firstLoad,
                 footprint,
                 steady,
+                purchase,
                 restart,
                 reads(postgres),
                 rows,
@@ -177,6 +184,17 @@ public final class DatabaseBench {
         double seconds = (System.nanoTime() - before.nanos()) / 1e9;
         Cost all = whenCurrent().since(before);
         return new Steady(count, count / seconds, 1e3 * all.cpuSeconds() / count, all.seconds() - seconds);
+    }
+
+    /** Each waits for the one before, so that no two share an epoch. */
+    private double cpuMillisOfPurchase() throws IOException, SQLException, InterruptedException {
+        int count = 2 * settings.seconds();
+        Reading before = Reading.of(server.process());
+        for (int i = 0; i < count; i++) {
+            shop.commitPurchase();
+            watcher.awaitCurrent();
+        }
+        return 1e3 * Reading.of(server.process()).since(before).cpuSeconds() / count;
     }
 
     private Footprint footprint() throws IOException, InterruptedException {

@@ -22,6 +22,7 @@ public record DatabaseResult(
         Cost firstLoad,
         Footprint footprint,
         Steady steady,
+        Purchase purchase,
         Cost restart,
         List<Read> reads,
         long comparedRows,
@@ -43,6 +44,9 @@ public record DatabaseResult(
 
     /** @param catchUpSeconds from the last commit until all views have been read with it */
     public record Steady(long transactions, double perSecond, double cpuMillisEach, double catchUpSeconds) {}
+
+    /** What one purchase costs the whole server, and what it costs PostgreSQL to compute all views again. */
+    public record Purchase(double cpuMillis, double postgresRefreshCpuMillis) {}
 
     /** The CPU time of one execution. */
     public record Read(String name, double cpuMillis, double postgresCpuMillis) {
@@ -67,6 +71,7 @@ public record DatabaseResult(
                 memory        %,d MB of state and tables, of a budget of %,d MB; %,d MB resident
                 disk          %,d MB: %,.1f times the database
                 transactions  %,d at %,.1f a second, %,.1f CPU ms each; current %,.1f s after the last
+                one purchase  %,.1f CPU ms: 1/%,.0f of PostgreSQL's to refresh the views
                 restart       %s
                 reads         %s
                 rows          %,d compared, %s
@@ -86,6 +91,8 @@ public record DatabaseResult(
                 steady.perSecond(),
                 steady.cpuMillisEach(),
                 steady.catchUpSeconds(),
+                purchase.cpuMillis(),
+                purchase.postgresRefreshCpuMillis() / purchase.cpuMillis(),
                 restart.text(),
                 reads.stream().map(Read::text).collect(Collectors.joining("\n" + " ".repeat(14))),
                 comparedRows,

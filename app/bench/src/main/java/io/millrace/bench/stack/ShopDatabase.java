@@ -24,6 +24,7 @@ final class ShopDatabase {
     private final int products;
     private final Random random = new Random(0);
     private long transactions;
+    private long purchases;
 
     ShopDatabase(Connection connection, int orders) {
         this.connection = connection;
@@ -59,11 +60,15 @@ final class ShopDatabase {
                 column("SELECT pg_database_size(current_database())").get(0));
     }
 
-    /** The work of a first load: it exports the tables that the views read, and stores the rows of each view. */
-    void copyAndMaterialize() throws SQLException {
+    /** Exports the tables that the views read. With {@link #materialize}, that is the work of a first load. */
+    void copy() throws SQLException {
         for (String table : READ_TABLES) {
             execute("COPY " + table + " TO '/dev/null'");
         }
+    }
+
+    /** Stores the rows of each view, as a refresh does. */
+    void materialize() throws SQLException {
         for (String view : views()) {
             execute("CREATE MATERIALIZED VIEW stored AS TABLE " + view + "; DROP MATERIALIZED VIEW stored");
         }
@@ -71,8 +76,19 @@ final class ShopDatabase {
 
     /** Commits, in turn, a new order with three items and the correction of an old one. */
     void commitNext() throws SQLException {
-        execute("BEGIN; " + (transactions % 2 == 0 ? purchase(1 + transactions / 2) : correction()) + "; COMMIT");
-        transactions++;
+        if (transactions++ % 2 == 0) {
+            commitPurchase();
+        } else {
+            commit(correction());
+        }
+    }
+
+    void commitPurchase() throws SQLException {
+        commit(purchase(++purchases));
+    }
+
+    private void commit(String statements) throws SQLException {
+        execute("BEGIN; " + statements + "; COMMIT");
     }
 
     private String purchase(long number) {
