@@ -12,6 +12,7 @@ import io.millrace.engine.graph.SourceRenaming;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.planner.PlanCorrections;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannerRevision;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import java.io.IOException;
@@ -178,6 +179,36 @@ class RecordedEditsTest {
 
     private Map<String, List<String>> edited(PlannedScript old, PlannedScript next) throws Exception {
         return SampleRun.edited(old, next, runtime.map(old, next), Files.createTempDirectory(folder, "run"));
+    }
+
+    @Test
+    void joinsInTheOrderOfTheTextSurviveAnEdit() throws Exception {
+        String tables = Files.readString(Path.of("../../dev/upgrade-sample/edits/tables.sql"));
+        String view =
+                "CREATE MATERIALIZED VIEW v AS SELECT i.g, COUNT(*) AS c FROM items i JOIN items j ON j.g = i.g JOIN notes n ON n.id = i.id AND n.n = j.id GROUP BY i.g";
+        PlannedScript byKeys = plan(tables + view);
+        String byText = plan("SET 'table.optimizer.join-reorder-enabled' = 'false';" + tables + view)
+                .planJson();
+        PlannedScript old = new PlannedScript(
+                byText,
+                byKeys.configuration(),
+                byKeys.tables(),
+                byKeys.inserts(),
+                byKeys.jars(),
+                byKeys.functions(),
+                byKeys.files(),
+                byKeys.sql(),
+                List.of(),
+                new PlannerRevision(7, List.of()));
+        PlannedScript fresh = plan(tables + view + " HAVING COUNT(*) > 1");
+
+        PlannedScript next = runtime.grafts().after(old, fresh);
+
+        assertThat(Retention.of(runtime, old, fresh))
+                .as("the order has changed")
+                .isLessThan(Retention.FILLED);
+        assertThat(Retention.of(runtime, old, next)).isEqualTo(Retention.FILLED);
+        assertThat(edited(old, next)).isEqualTo(SampleRun.fromScratch(fresh));
     }
 
     @Test

@@ -14,9 +14,11 @@ import io.millrace.optimizer.logical.Equality;
 import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.Keys;
+import io.millrace.optimizer.logical.Lists;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.UpsertNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
@@ -30,9 +32,13 @@ import org.apache.flink.table.types.logical.LogicalTypeFamily;
 
 /**
  * Avoids cross products among inner joins. There are no statistics, so tables are joined in the order of the query, except that one without an
- * equality to those before it waits until it has one. Joins that only remove rows come early.
+ * equality to those before it waits until it has one. Another order is taken if more of its joins compare a unique key.
+ * Joins that only remove rows come early.
  */
 public final class JoinOrdering {
+    /** The search for an order by keys takes about the fourth power of their number. */
+    private static final int MAX_TABLES_BY_KEYS = 16;
+
     private final boolean isEnabled;
 
     public JoinOrdering(PlanningContext context) {
@@ -51,16 +57,60 @@ public final class JoinOrdering {
         List<LogicalNode> tables = new ArrayList<>();
         List<Expression> conditions = new ArrayList<>();
         LogicalNode written = collect(node, tables, conditions);
-        if (crossProducts(written) == 0) {
-            return filtersFirst(written);
+        Order best = new Order(written, List.of());
+        if (crossProducts(written) > 0) {
+            Order connected = Order.of(tables, conditions, 0, false);
+            best = crossProducts(connected.joins) < crossProducts(written) ? connected : best;
         }
-        LogicalNode reordered = connected(tables, conditions);
-        while (!tables.isEmpty()) {
-            reordered = join(reordered, connected(tables, conditions), conditions);
+        int attempts = tables.size() > 2
+                        && tables.size() <= MAX_TABLES_BY_KEYS
+                        && conditions.stream().allMatch(JoinOrdering::isFreeToMove)
+                ? tables.size()
+                : 0;
+        for (int first = 0; first < attempts && manyToMany(best.joins) > 0; first++) {
+            Order other = Order.of(tables, conditions, first, true);
+            if (crossProducts(other.joins) <= crossProducts(best.joins)
+                    && manyToMany(other.joins) < manyToMany(best.joins)) {
+                best = other;
+            }
         }
-        return crossProducts(reordered) < crossProducts(written)
-                ? filtersFirst(reordered).filter(and(conditions))
-                : filtersFirst(written);
+        return filtersFirst(best.joins).filter(and(best.rest));
+    }
+
+    /** @param rest the conditions that no join has taken */
+    private record Order(LogicalNode joins, List<Expression> rest) {
+        static Order of(List<LogicalNode> all, List<Expression> conditions, int first, boolean followsKeys) {
+            List<LogicalNode> tables = new ArrayList<>(all);
+            List<Expression> rest = new ArrayList<>(conditions);
+            tables.add(0, tables.remove(first));
+            LogicalNode joins = connected(tables, rest, followsKeys);
+            while (!tables.isEmpty()) {
+                joins = join(joins, connected(tables, rest, followsKeys), rest);
+            }
+            return new Order(joins, rest);
+        }
+    }
+
+    /** A comparison of times may make an interval join or a window join, which has to come before the regular ones. */
+    private static boolean isFreeToMove(Expression test) {
+        return !Effects.canFail(test)
+                && !test.type().is(LogicalTypeFamily.TIMESTAMP)
+                && Scalars.children(test).stream().allMatch(JoinOrdering::isFreeToMove);
+    }
+
+    /** How many of the joins can give more rows than either of their inputs has. */
+    private static int manyToMany(LogicalNode node) {
+        return isMovable(node) && node instanceof JoinNode join
+                ? manyToMany(join.left())
+                        + manyToMany(join.right())
+                        + (comparesKey(join.left(), join.right(), join.condition()) ? 0 : 1)
+                : 0;
+    }
+
+    private static boolean comparesKey(LogicalNode left, LogicalNode right, Expression condition) {
+        List<Equality> on = Equality.joinKeys(left.ids(), right.ids(), condition);
+        return Keys.of(right).areIn(Lists.map(on, Equality::rightId))
+                || Keys.of(left).areIn(Lists.map(on, Equality::leftId));
     }
 
     /** A semi join on equalities only removes rows, so it comes before the inner joins that it does not depend on. */
@@ -165,18 +215,22 @@ public final class JoinOrdering {
     }
 
     /** Removes and joins the first table and all that equalities connect with it. */
-    private static LogicalNode connected(List<LogicalNode> tables, List<Expression> conditions) {
+    private static LogicalNode connected(List<LogicalNode> tables, List<Expression> conditions, boolean followsKeys) {
         LogicalNode joined = tables.remove(0);
-        int next = 0;
-        while (next < tables.size()) {
-            if (hasEquality(joined, tables.get(next), and(conditions))) {
-                joined = join(joined, tables.remove(next), conditions);
-                next = 0;
-            } else {
-                next++;
+        while (true) {
+            LogicalNode left = joined;
+            Expression condition = and(conditions);
+            List<Integer> candidates =
+                    matching(Lists.range(tables.size()), each -> hasEquality(left, tables.get(each), condition));
+            if (candidates.isEmpty()) {
+                return joined;
             }
+            int next = candidates.stream()
+                    .filter(each -> followsKeys && comparesKey(left, tables.get(each), condition))
+                    .findFirst()
+                    .orElse(candidates.get(0));
+            joined = join(left, tables.remove(next), conditions);
         }
-        return joined;
     }
 
     /** Takes the conditions that it can apply. One that can fail waits for all joins, unless it is a key. */

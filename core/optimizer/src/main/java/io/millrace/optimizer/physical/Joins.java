@@ -8,6 +8,7 @@ import static io.millrace.optimizer.logical.Scalars.TRUE;
 import static io.millrace.optimizer.logical.Scalars.and;
 import static io.millrace.optimizer.logical.Scalars.conjuncts;
 
+import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.Equality;
 import io.millrace.optimizer.logical.JoinNode;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.flink.table.api.config.ExecutionConfigOptions;
 import org.apache.flink.table.api.config.TableConfigOptions;
 import org.apache.flink.table.types.logical.TimestampKind;
 
@@ -185,7 +187,8 @@ final class Joins {
 
     private RowStream regular(JoinNode node, Expression condition, Goal goal) {
         RowStream left = lowering.calcs.ordinary(lowering.lower(node.left(), goal), column -> true);
-        RowStream right = lowering.calcs.ordinary(lowering.lower(node.right(), goal), column -> true);
+        RowStream given = lowering.calcs.ordinary(lowering.lower(node.right(), goal), column -> true);
+        RowStream right = distinctIfHalf(node, Sides.of(node.type(), left, given, condition), goal);
         Sides sides = Sides.of(node.type(), left, right, condition);
         JoinSpec spec = sides.spec();
         boolean upserts = spec.nonEquiCondition() == null
@@ -217,6 +220,34 @@ final class Joins {
                                 spec,
                                 map(left.traits().upsertKeys().sets(), left::keyPositions),
                                 map(right.traits().upsertKeys().sets(), right::keyPositions)));
+    }
+
+    /**
+     * The right input of a regular join. A semi or anti join on equalities gets each key once, since it would otherwise count all rows of a key for each
+     * change. Not if neither input has updates: the result would be taken to have them.
+     */
+    private RowStream distinctIfHalf(JoinNode node, Sides sides, Goal goal) {
+        Set<Integer> ids = Column.ids(sides.rightKeys());
+        boolean isWorthwhile = (node.type() == JoinType.SEMI || node.type() == JoinType.ANTI)
+                && !ids.isEmpty()
+                && sides.spec().nonEquiCondition() == null
+                && !Keys.of(node.right()).areIn(ids)
+                && (sides.left.traits().updates() || sides.right.traits().updates())
+                && node.ttlMillis().isEmpty()
+                && lowering.context
+                        .settings()
+                        .get(ExecutionConfigOptions.IDLE_STATE_RETENTION)
+                        .isZero();
+        return isWorthwhile
+                ? lowering.calcs.ordinary(
+                        lowering.lower(
+                                new AggregateNode(
+                                        node.right(),
+                                        matching(node.right().columns(), column -> ids.contains(column.id())),
+                                        List.of()),
+                                goal),
+                        column -> true)
+                : sides.right;
     }
 
     /** Whether the join finds the old row of each update in its own state. */
