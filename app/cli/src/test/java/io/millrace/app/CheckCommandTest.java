@@ -224,6 +224,35 @@ class CheckCommandTest {
     }
 
     @Test
+    void namesTheOperatorsWhoseWorkGrowsAndStillPasses() throws IOException {
+        project.with("millrace.yaml", "dialect: postgres")
+                .with("sources.sql", "CREATE TABLE t (id int PRIMARY KEY, name text, total int);")
+                .with("a.sql", """
+    CREATE MATERIALIZED VIEW outliers AS SELECT id FROM t WHERE total > 8 * (SELECT avg(total) FROM t);
+    CREATE MATERIALIZED VIEW places AS SELECT id,
+      rank() OVER (ORDER BY total) AS place FROM t;
+    CREATE MATERIALIZED VIEW similar_names AS SELECT a.id, b.id AS other FROM t a
+      JOIN t c ON c.id = a.total
+      JOIN t b ON a.name LIKE b.name;
+    CREATE MATERIALIZED VIEW shares AS SELECT id, total / (SELECT sum(total) FROM t) AS share FROM t;
+    """);
+
+        CommandRun run = project.run("check", "--strict");
+
+        assertThat(run.exitCode()).as(run.out()).isZero();
+        assertThat(run.out().lines().sorted())
+                .satisfiesExactly(
+                        line -> assertThat(line)
+                                .startsWith("a.sql:3:10: cost: Without PARTITION BY")
+                                .contains("rank <= N"),
+                        line -> assertThat(line)
+                                .startsWith("a.sql:6:3: cost: This join compares each changed row with all rows"),
+                        line -> assertThat(line).startsWith("a.sql:7:").contains("cost: Whenever the single row"));
+        assertThat(CommandRun.of("explain", folder.resolve("a.sql").toString()).out())
+                .contains("its work for one change grows with its input", "a.sql:3:10: cost: ");
+    }
+
+    @Test
     void notesTheLimitationsThatConcernATableAndStillPasses() throws IOException {
         CommandRun run = project.with("a.sql", """
         CREATE TABLE lasting (x INT PRIMARY KEY NOT ENFORCED) WITH ('connector' = 'redis', 'host' = '${H}');

@@ -5,6 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** A factory whose operators have the state of another factory's. */
 record DerivedFactory(
@@ -38,5 +39,15 @@ record DerivedFactory(
     @Override
     public OperatorFactory unwrapped() {
         return base.unwrapped();
+    }
+
+    @Override
+    public boolean needsEveryChange() {
+        return base.needsEveryChange();
+    }
+
+    @Override
+    public @Nullable CostNote costNote(CostNote.Context context) {
+        return base.costNote(context);
     }
 }

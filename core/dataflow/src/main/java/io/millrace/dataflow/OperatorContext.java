@@ -3,6 +3,7 @@ package io.millrace.dataflow;
 import io.millrace.data.Batch;
 import io.millrace.data.FailedRow;
 import io.millrace.state.ColdState;
+import java.util.BitSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -67,4 +68,14 @@ public interface OperatorContext {
 
     /** Throws if the epoch has to end. An operator that can work for long without emitting rows calls it after about a batch of that work. */
     default void checkCanceled() {}
+
+    /**
+     * The output columns that its readers use, if nothing depends on the changes that lead to its rows. It may then omit an update of the other columns.
+     * Null if every change has to be emitted.
+     *
+     * @param planNodeId that of the caller, which may be nested in another operator
+     */
+    default @Nullable BitSet neededColumns(int planNodeId) {
+        return null;
+    }
 }

@@ -3,9 +3,12 @@ package io.millrace.dataflow;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node of the plan made ready to run: immutable, checked, compiled once, and then asked for one instance a shard.
@@ -33,6 +36,23 @@ public interface OperatorFactory {
      */
     default boolean acceptsResults() {
         return stateDescription().isEmpty();
+    }
+
+    /**
+     * Whether a retraction and an equal addition can have an effect together, although it {@linkplain #acceptsResults accepts results}. They must then reach it.
+     */
+    default boolean needsEveryChange() {
+        return false;
+    }
+
+    /** Null if its work for one change is bounded by the rows that it emits, times a logarithm. */
+    default @Nullable CostNote costNote(CostNote.Context context) {
+        return null;
+    }
+
+    /** The only columns of its input that matter to it; null for all. */
+    default @Nullable BitSet readColumns() {
+        return null;
     }
 
     /** Whether the sources of input 1 have to be read to their present end before rows of input 0 can be processed. */
@@ -97,7 +117,18 @@ public interface OperatorFactory {
 
     /** A factory of operators with state. */
     static OperatorFactory withState(String description, Supplier<Operator> operators) {
+        return withState(description, operators, context -> null);
+    }
+
+    /** The same with a {@link #costNote}. */
+    static OperatorFactory withState(
+            String description, Supplier<Operator> operators, Function<CostNote.Context, @Nullable CostNote> cost) {
         return new OperatorFactory() {
+            @Override
+            public @Nullable CostNote costNote(CostNote.Context context) {
+                return cost.apply(context);
+            }
+
             @Override
             public Operator create() {
                 return operators.get();

@@ -103,6 +103,14 @@ public interface Sink extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Whether only the rows that it has after an epoch matter, and not the changes that lead to them. Changes that cancel each other are then left out, and
+     * an updated row is one change.
+     */
+    default boolean takesNetChanges() {
+        return false;
+    }
+
     /** Called after {@link #resume} and before the first {@link #commit}, if the engine has a journal of the sink's rows. */
     default void watch(DestinationWatch watch) throws Exception {}
 

@@ -1,6 +1,7 @@
 package io.millrace.operators;
 
 import io.millrace.data.Batch;
+import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.Output;
@@ -10,7 +11,12 @@ import io.millrace.expression.CompiledCalc;
 import io.millrace.expression.EvaluationContext;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.plan.Calc;
+import io.millrace.plan.expression.InputColumns;
+import java.util.BitSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
 
 /** Projects and filters: {@link Calc}. */
 public final class CalcOperator implements StatelessOperator {
@@ -28,11 +34,25 @@ public final class CalcOperator implements StatelessOperator {
     /** @param isUpsert whether updates come without the row before */
     public static OperatorFactory factory(Calc node, RowType inputType, boolean isUpsert, ExpressionCompiler compiler) {
         Compiled<CompiledCalc> compiled = compiler.compileCalc(inputType, node.projection(), node.condition());
-        OperatorFactory factory = () -> new CalcOperator(
-                isUpsert
+        BitSet read = new BitSet();
+        Stream.concat(node.projection().stream(), Stream.ofNullable(node.condition()))
+                .forEach(value -> InputColumns.add(value, read));
+        return new Factory(
+                () -> isUpsert
                         ? new FailedUpdates(compiled.newInstance(), node, inputType, compiler)
-                        : compiled.newInstance());
-        return factory.acceptingResults(!Volatility.readsArrival(node.projection(), node.condition()));
+                        : compiled.newInstance(),
+                !Volatility.readsArrival(node.projection(), node.condition()),
+                isUpsert ? null : read);
+    }
+
+    private record Factory(
+            Supplier<CompiledCalc> calcs,
+            boolean acceptsResults,
+            @Nullable BitSet readColumns) implements OperatorFactory {
+        @Override
+        public Operator create() {
+            return new CalcOperator(calcs.get());
+        }
     }
 
     @Override

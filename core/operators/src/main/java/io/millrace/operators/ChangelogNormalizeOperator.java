@@ -58,6 +58,12 @@ public final class ChangelogNormalizeOperator implements Spillable {
         public String stateDescription() {
             return "the last row of each key";
         }
+
+        /** An update of a row that it has never seen adds that row. */
+        @Override
+        public boolean needsEveryChange() {
+            return true;
+        }
     }
 
     private ChangelogNormalizeOperator(

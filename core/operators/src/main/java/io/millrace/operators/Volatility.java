@@ -4,6 +4,7 @@ import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier;
+import io.millrace.plan.postgres.Kernel;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -30,7 +31,10 @@ public final class Volatility {
     /** Whether it gives the same value whenever it is evaluated for a row. That is not assumed of user-defined functions. */
     public static boolean isImmutable(@Nullable Expression expression) {
         return !hasCall(
-                expression, call -> !(call.function() instanceof FunctionIdentifier.BuiltIn) || isVolatile(call));
+                expression,
+                call -> call.function() instanceof FunctionIdentifier.BuiltIn
+                        ? isVolatile(call)
+                        : Kernel.of(call.function()).isEmpty());
     }
 
     /** Whether it calls a built-in function whose value differs from one evaluation to the next. */

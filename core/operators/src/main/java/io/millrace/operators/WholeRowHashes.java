@@ -54,9 +54,13 @@ public final class WholeRowHashes {
 
     /** The same for a batch that has the keys in other columns. */
     public Batch attachedTo(Batch batch, int[] keyColumns) {
-        if (hashers.stream().allMatch(Objects::isNull)) {
-            return batch;
-        }
+        return hashers.stream().allMatch(Objects::isNull)
+                ? batch
+                : batch.withKeyHashes(keyColumns, of(batch, keyColumns));
+    }
+
+    /** By row. */
+    public int[] of(Batch batch, int[] keyColumns) {
         int size = batch.size();
         Column[] hashed = batch.columns().clone();
         for (int i = 0; i < keyColumns.length; i++) {
@@ -73,6 +77,6 @@ public final class WholeRowHashes {
         }
         int[] hashes = new int[size];
         Hashing.hash(Batch.of(size, hashed), keyColumns, hashes);
-        return batch.withKeyHashes(keyColumns, hashes);
+        return hashes;
     }
 }

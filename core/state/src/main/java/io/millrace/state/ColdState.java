@@ -25,11 +25,13 @@ public final class ColdState implements AutoCloseable {
     /** One row of a long list. */
     public static final byte ROW = 2;
 
-    /** Where the row with a unique key is in a long list. */
+    /** Where the row with a unique key, or with some values, is in a long list. */
     public static final byte ROW_INDEX = 3;
 
     /** One of many distinct values of a group. */
     public static final byte DISTINCT_VALUE = 4;
+    /** A part of the index by which inequalities search a long list. */
+    public static final byte RANGE_NODE = 5;
 
     private static final int PENDING_ENTRY_BYTES = 72;
     private static final int MAX_PENDING_BYTES = 12 << 20;

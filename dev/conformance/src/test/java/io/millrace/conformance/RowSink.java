@@ -24,6 +24,7 @@ public final class RowSink implements Sink {
     private static final long POLL_MILLIS = 20;
 
     private final RowType type;
+    private final boolean takesNetChanges;
     private final List<DataStructureConverter<Object, Object>> converters = new ArrayList<>();
     private final List<Row> rows = new ArrayList<>();
 
@@ -35,7 +36,12 @@ public final class RowSink implements Sink {
     }
 
     public RowSink(RowType type) {
+        this(type, false);
+    }
+
+    public RowSink(RowType type, boolean takesNetChanges) {
         this.type = type;
+        this.takesNetChanges = takesNetChanges;
         for (LogicalType field : type.getChildren()) {
             DataStructureConverter<Object, Object> converter =
                     DataStructureConverters.getConverter(TypeConversions.fromLogicalToDataType(field));
@@ -45,8 +51,12 @@ public final class RowSink implements Sink {
     }
 
     /** All rows committed, in order. */
-    public synchronized List<Row> rows() {
-        return List.copyOf(rows);
+    public List<Row> rows() {
+        return rowsFrom(0);
+    }
+
+    public synchronized List<Row> rowsFrom(int first) {
+        return List.copyOf(rows.subList(first, rows.size()));
     }
 
     /** Waits until that many rows are committed; gives up at the deadline or when {@code isOver}. */
@@ -54,6 +64,11 @@ public final class RowSink implements Sink {
         while (rows.size() < count && !isOver.getAsBoolean() && System.nanoTime() < deadlineNanos) {
             wait(POLL_MILLIS);
         }
+    }
+
+    @Override
+    public boolean takesNetChanges() {
+        return takesNetChanges;
     }
 
     @Override

@@ -63,7 +63,7 @@ public abstract class StreamRun {
                 throw new MillraceException(
                         ErrorCode.SQL, "A served table without a key takes only inserts", null, null);
             }
-            sink = new RowSink(request.consumedType());
+            sink = new RowSink(request.consumedType(), isServed);
             return sink;
         }
     }

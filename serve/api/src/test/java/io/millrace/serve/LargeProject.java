@@ -58,7 +58,9 @@ final class LargeProject {
                                 null,
                                 null,
                                 0,
-                                null),
+                                null,
+                                1.5,
+                                "orders.sql:3:1"),
                         new Node("2", name, Kind.SINK, true, rowsOut, 0, 0, 0, 0)),
                 List.of(new Edge("0", "1", rowsIn), new Edge("1", "2", rowsOut)),
                 List.of(new Split(

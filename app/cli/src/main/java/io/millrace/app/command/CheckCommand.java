@@ -10,6 +10,7 @@ import io.millrace.app.control.BrokerLoginOption;
 import io.millrace.app.deploy.ClusterCheck;
 import io.millrace.app.foreign.DatabaseComparison;
 import io.millrace.app.pipeline.EngineChoice;
+import io.millrace.app.pipeline.OperatorCost;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.app.sqltest.TestProject;
@@ -125,6 +126,12 @@ final class CheckCommand extends OfflineCommand {
         if (errors == 0) {
             project.offline(() -> ContractNotes.of(project.plans().values(), new TableTraits(runtime.userClasses())))
                     .forEach(invocation::note);
+            project.offline(() -> project.plans().values().stream()
+                            .flatMap(plan -> runtime.costs(plan).stream())
+                            .map(OperatorCost::render)
+                            .distinct()
+                            .toList())
+                    .forEach(invocation::println);
         }
         Optional<String> cluster = login.brokers(broker);
         if (errors == 0 && cluster.isPresent()) {

@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.app.pipeline.OperatorCost;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.service.FolderClaim;
@@ -24,7 +25,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -108,9 +111,15 @@ final class ExplainCommand implements Callable<Integer> {
         Plan plan = new Plan(
                 PlanReader.read(planned.planJson()).flinkVersion(),
                 coverage.stream().map(NodeCoverage::node).toList());
-        System.out.println(Explain.text(plan, node -> annotation(byNode.get(node.id()))));
+        List<OperatorCost> costs = runtime.costs(planned);
+        Set<Integer> growing = costs.stream().map(OperatorCost::planNodeId).collect(Collectors.toSet());
+        System.out.println(Explain.text(
+                plan,
+                node -> annotation(byNode.get(node.id()))
+                        + (growing.contains(node.id()) ? "; its work for one change grows with its input" : "")));
         System.out.println(verdict(coverage));
         planned.warnings().forEach(warning -> System.out.println(warning.render()));
+        costs.forEach(cost -> System.out.println(cost.render()));
     }
 
     private static String annotation(NodeCoverage coverage) {

@@ -27,6 +27,11 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Write one JSON object, with the pipelines as the API gives them.")
     private boolean isJson;
 
+    @Option(
+            names = "--operators",
+            description = "List all operators with their CPU time and rows, not only the most expensive.")
+    private boolean listsOperators;
+
     @Mixin
     private ServiceOptions service = new ServiceOptions();
 
@@ -60,6 +65,7 @@ public final class StatusCommand implements Callable<Integer> {
         } else {
             System.out.print(StatusText.ofServer(health));
             System.out.print(StatusText.of(pipelines, System.currentTimeMillis()));
+            System.out.print(OperatorText.of(pipelines, listsOperators));
             System.out.print(memory == null ? "" : "\n" + MemoryText.of(memory));
         }
         if (!isJson && client.address() != null) {

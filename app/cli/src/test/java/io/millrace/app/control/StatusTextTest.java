@@ -2,6 +2,7 @@ package io.millrace.app.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.base.Json;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,23 @@ class StatusTextTest {
                 .containsPattern("MB in memory, of a budget of [\\d.]+ GB; [\\d.]+ GB on disk")
                 .containsPattern("table orders\\W+rows\\W+[\\d.]+ MB\\W+[\\d.]+ GB")
                 .doesNotContain("tiny");
+    }
+
+    @Test
+    void listsTheOperatorsThatCostMost() throws Exception {
+        JsonNode pipelines = Json.mapper().readTree("""
+    [{"name": "sales", "nodes": [
+      {"kind": "source", "title": "orders", "cpuSeconds": 0.25, "rowsIn": 9, "rowsOut": 9, "place": null},
+      {"kind": "operator", "title": "join on id", "cpuSeconds": 12.5, "rowsIn": 4000, "rowsOut": 12, "place": "sales.sql:3:1"}]},
+     {"name": "on_flink", "nodes": [{"kind": "operator", "title": "Calc", "cpuSeconds": null}]}]
+    """);
+
+        assertThat(OperatorText.of(pipelines, false))
+                .containsPattern("sales +join on id +12.50 s +4,000 +12 +sales.sql:3:1")
+                .doesNotContain("orders");
+        assertThat(OperatorText.of(pipelines, true))
+                .containsPattern("(?s)join on id.*source orders +0.25 s")
+                .doesNotContain("on_flink");
     }
 
     @Test

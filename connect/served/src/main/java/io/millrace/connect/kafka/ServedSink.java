@@ -195,6 +195,11 @@ final class ServedSink implements VersionedSink, KafkaSink.Neighbor {
     }
 
     @Override
+    public boolean takesNetChanges() {
+        return true;
+    }
+
+    @Override
     public boolean trackEnds() throws InterruptedException {
         tracksEnds = stage == Stage.HIDDEN ? remembersEpochs() : table.trackEnds();
         return tracksEnds;

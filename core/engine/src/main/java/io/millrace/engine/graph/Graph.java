@@ -4,6 +4,7 @@ import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.Source;
 import io.millrace.plan.OnError;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ public final class Graph {
     private final List<GraphNode.SinkNode> sinks;
     private final List<List<GraphEdge>> outputs = new ArrayList<>();
     private final int[] levels;
+    private final BitSet takesNetChanges = new BitSet();
     private final List<String> keys = new ArrayList<>();
     private final OnError onError;
     private final Map<Integer, LeftOutRule> leftOutRules;
@@ -56,6 +58,42 @@ public final class Graph {
                 levels[node.index()] = Math.max(levels[node.index()], level);
             }
         }
+        for (int node = nodes.size() - 1; node >= 0; node--) {
+            takesNetChanges.set(
+                    node,
+                    takesNetChanges(nodes.get(node))
+                            && outputs(node).stream().allMatch(edge -> takesNetChanges(edge.to())));
+        }
+    }
+
+    private static boolean takesNetChanges(GraphNode node) {
+        return node instanceof GraphNode.OperatorNode operator
+                ? operator.factory().acceptsResults() && !operator.factory().needsEveryChange()
+                : node instanceof GraphNode.SinkNode sink && sink.rows().takesNetChanges();
+    }
+
+    /** Whether a node and all after it depend only on the rows of their inputs, so that changes which cancel each other need not reach it. */
+    public boolean takesNetChanges(int node) {
+        return takesNetChanges.get(node);
+    }
+
+    /** See {@link io.millrace.dataflow.OperatorContext#neededColumns}. */
+    public @Nullable BitSet neededColumns(int node) {
+        if (!takesNetChanges(node)) {
+            return null;
+        }
+        BitSet needed = new BitSet();
+        for (GraphEdge edge : outputs(node)) {
+            BitSet read = edge.isForward() && nodes.get(edge.to()) instanceof GraphNode.OperatorNode reader
+                    ? reader.factory().readColumns()
+                    : null;
+            if (read == null) {
+                needed.set(0, Short.MAX_VALUE);
+            } else {
+                needed.or(read);
+            }
+        }
+        return needed;
     }
 
     public List<GraphNode> nodes() {

@@ -3,11 +3,13 @@ package io.millrace.engine.graph;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
 import io.millrace.dataflow.Connectors;
+import io.millrace.dataflow.CostNote;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.Source;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.expression.user.FunctionClasses;
+import io.millrace.plan.ChangelogNormalize;
 import io.millrace.plan.Exchange;
 import io.millrace.plan.MiniBatchAssigner;
 import io.millrace.plan.OnError;
@@ -19,6 +21,7 @@ import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.Union;
 import io.millrace.plan.Values;
+import io.millrace.plan.changelog.Changes;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.changelog.Recursions;
 import io.millrace.plan.engines.SoundPlan;
@@ -27,6 +30,7 @@ import io.millrace.plan.spec.Distribution;
 import io.millrace.plan.spec.Input;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -187,6 +191,11 @@ public final class GraphCompiler implements AutoCloseable {
         return fingerprints;
     }
 
+    /** The operators of the {@linkplain #link linked} graph whose work for one change grows with their input, by the ids of their plan nodes. */
+    public Map<Integer, CostNote> costNotes(Graph graph) {
+        return CostNotes.of(graph, sound);
+    }
+
     /** Closes the sources and sinks of a plan that was not linked. */
     @Override
     public void close() {
@@ -302,7 +311,8 @@ public final class GraphCompiler implements AutoCloseable {
                     request.consumedType(),
                     request.table().primaryKey(),
                     request.insertOnly(),
-                    sound.input(node, 0).updateBefore() && !((Sink) node).requireUpsertMaterialize());
+                    sound.input(node, 0).updateBefore() && !((Sink) node).requireUpsertMaterialize(),
+                    ready.sink().takesNetChanges() && !request.insertOnly() && hasExactRetractions(node));
             nodes.add(new GraphNode.SinkNode(
                     nodes.size(),
                     node.id(),
@@ -365,5 +375,20 @@ public final class GraphCompiler implements AutoCloseable {
             return new Routing.Broadcast();
         }
         return new Routing.Forward();
+    }
+
+    /** A source may retract a row that it has never added. Such a retraction must not cancel the addition that follows it. */
+    private boolean hasExactRetractions(PlanNode sink) {
+        Set<Integer> inexact = new HashSet<>();
+        for (PlanNode node : plan.nodes()) {
+            Changes changes = node instanceof TableSourceScan ? sound.output(node) : null;
+            boolean retracts = changes != null && !changes.isInsertOnly() && changes.updateBefore();
+            if (retracts
+                    || (!(node instanceof ChangelogNormalize)
+                            && node.inputs().stream().anyMatch(input -> inexact.contains(input.sourceId())))) {
+                inexact.add(node.id());
+            }
+        }
+        return !inexact.contains(sink.id());
     }
 }

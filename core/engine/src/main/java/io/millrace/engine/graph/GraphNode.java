@@ -84,8 +84,14 @@ public sealed interface GraphNode {
      *
      * @param key the names of the columns of the table's primary key; empty if it has none
      * @param hasUpdateBefore whether an update retracts the old row first
+     * @param takesNetChanges whether changes that cancel each other may be left out, anywhere on their way
      */
-    record SinkRows(RowType type, List<String> key, boolean isInsertOnly, boolean hasUpdateBefore) {
+    record SinkRows(
+            RowType type, List<String> key, boolean isInsertOnly, boolean hasUpdateBefore, boolean takesNetChanges) {
+        public SinkRows(RowType type, List<String> key, boolean isInsertOnly, boolean hasUpdateBefore) {
+            this(type, key, isInsertOnly, hasUpdateBefore, false);
+        }
+
         /** For upserts if there is a key. */
         public SinkRows(RowType type, List<String> key, boolean isInsertOnly) {
             this(type, key, isInsertOnly, key.isEmpty());

@@ -71,7 +71,8 @@ public record PipelineProgress(
                 one.lateRows() + other.lateRows(),
                 one.stateRows() + other.stateRows(),
                 one.stateBytes() + other.stateBytes(),
-                low == Watermarks.UNKNOWN ? Math.max(one.watermarkMillis(), other.watermarkMillis()) : low);
+                low == Watermarks.UNKNOWN ? Math.max(one.watermarkMillis(), other.watermarkMillis()) : low,
+                one.cpuNanos() + other.cpuNanos());
     }
 
     /** The same with a node for each of a graph, by index. */
@@ -79,7 +80,7 @@ public record PipelineProgress(
         List<NodeCounters> all = new ArrayList<>();
         graph.nodes()
                 .forEach(node -> all.add(new NodeCounters(
-                        node.index(), node.planNodeId(), node.name(), 0, 0, 0, 0, 0, Watermarks.UNKNOWN)));
+                        node.index(), node.planNodeId(), node.name(), 0, 0, 0, 0, 0, Watermarks.UNKNOWN, 0)));
         nodes.forEach(node -> all.set(node.index(), node));
         return all;
     }

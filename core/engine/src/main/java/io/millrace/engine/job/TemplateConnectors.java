@@ -108,6 +108,7 @@ final class TemplateConnectors implements Connectors {
     final class SinkTemplate implements Sink {
         private final SinkRequest request;
         private final boolean isDivisible;
+        private final boolean takesNetChanges;
         private final boolean discardsRows;
 
         private SinkTemplate(SinkRequest request) {
@@ -115,6 +116,7 @@ final class TemplateConnectors implements Connectors {
             this.discardsRows = real.discardsRows(request.table());
             try (Sink sample = real.createSink(request)) {
                 this.isDivisible = sample.isDivisible();
+                this.takesNetChanges = sample.takesNetChanges();
             }
         }
 
@@ -129,6 +131,11 @@ final class TemplateConnectors implements Connectors {
         @Override
         public boolean isDivisible() {
             return isDivisible;
+        }
+
+        @Override
+        public boolean takesNetChanges() {
+            return takesNetChanges;
         }
 
         @Override

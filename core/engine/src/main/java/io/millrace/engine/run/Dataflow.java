@@ -16,7 +16,6 @@ import io.millrace.engine.recovery.PartKinds;
 import io.millrace.engine.recovery.SpilledFiles;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.recovery.Transition;
-import io.millrace.plan.OnError;
 import io.millrace.spill.MemoryBudget;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
@@ -191,12 +190,12 @@ public final class Dataflow implements AutoCloseable {
         Operator operator =
                 placement.runs(graph, index, id) ? createOperator(node, leftOut) : new OperatorOfSplit(false);
         return new Instance(
+                graph,
                 node,
                 id,
                 operator,
                 clock,
                 () -> randomKey,
-                graph.onError() == OnError.DEAD_LETTER,
                 leftOut,
                 memory,
                 watch,
@@ -209,6 +208,7 @@ public final class Dataflow implements AutoCloseable {
             return operator.factory().create();
         } else if (node instanceof GraphNode.SinkNode sink) {
             return new OperatorOfSink(
+                    sink.rows(),
                     sink.sink().createWriter(),
                     () -> tablesWithKeptRows.contains(sink.table()),
                     () -> netChanges.get(sink.index()),
@@ -518,7 +518,7 @@ public final class Dataflow implements AutoCloseable {
         stateMemory.measureAll();
         List<NodeCounters> counters = new ArrayList<>();
         for (GraphNode node : graph.nodes()) {
-            counters.add(instances.counters(node));
+            counters.add(instances.counters(node, watch.cpuNanos(node.index())));
         }
         memory.holds(stateMemory.unmovableBytes());
         return counters;

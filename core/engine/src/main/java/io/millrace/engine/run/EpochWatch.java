@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the rows of a dataflow while its epochs run, and ends an epoch that is canceled or would fill the disk. Thread-safe. */
+/** Counts the rows and CPU time of a dataflow while its epochs run, and ends an epoch that is canceled or would fill the disk. Thread-safe. */
 @NullMarked
 final class EpochWatch {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -36,6 +36,7 @@ final class EpochWatch {
     // By node, since the start.
     private final AtomicLongArray rowsIn;
     private final AtomicLongArray rowsOut;
+    private final AtomicLongArray cpuNanos;
 
     private final AtomicLong revisedRows = new AtomicLong();
     private volatile boolean isCanceled;
@@ -62,6 +63,7 @@ final class EpochWatch {
         this.clockNanos = clockNanos;
         this.rowsIn = new AtomicLongArray(names.size());
         this.rowsOut = new AtomicLongArray(names.size());
+        this.cpuNanos = new AtomicLongArray(names.size());
         this.samples = new int[names.size()];
     }
 
@@ -85,6 +87,14 @@ final class EpochWatch {
 
     void took(int node, int rows) {
         rowsIn.addAndGet(node, rows);
+    }
+
+    void worked(int node, long nanos) {
+        cpuNanos.addAndGet(node, nanos);
+    }
+
+    long cpuNanos(int node) {
+        return cpuNanos.get(node);
     }
 
     void emitted(int node, int rows) {
@@ -166,7 +176,7 @@ final class EpochWatch {
                 .orElseThrow();
     }
 
-    /** Counters from between two epochs, with the rows up to now. */
+    /** Counters from between two epochs, with the rows and CPU time up to now. */
     NodeCounters current(NodeCounters node) {
         return new NodeCounters(
                 node.index(),
@@ -177,7 +187,8 @@ final class EpochWatch {
                 node.lateRows(),
                 node.stateRows(),
                 node.stateBytes(),
-                node.watermarkMillis());
+                node.watermarkMillis(),
+                cpuNanos(node.index()));
     }
 
     /** A sentence for the pipeline's status; null unless an epoch has been running for long. */

@@ -12,13 +12,17 @@ import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.Output;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.engine.epoch.Watermarks;
+import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphEdge;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.graph.ResultsInState;
 import io.millrace.engine.graph.Routing;
+import io.millrace.operators.UpdatePairs;
+import io.millrace.plan.OnError;
 import io.millrace.state.ColdState;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -35,6 +39,7 @@ final class Instance implements OperatorContext, Output {
     private static final String HINT =
             "Guard the expression in the SQL (CASE, TRY_CAST, a WHERE), or run with --debug for the stack trace.";
 
+    private final Graph graph;
     private final GraphNode node;
     private final InstanceId id;
     private final Operator operator;
@@ -69,6 +74,8 @@ final class Instance implements OperatorContext, Output {
     private long rowsIn;
     private long rowsOut;
     private long lateRows;
+    /** Null unless its task is running. */
+    private @Nullable OperatorTimer timer;
 
     /** What is being processed, and who has sent it; null in between, and for a sender on another thread or level. */
     private @Nullable Batch current;
@@ -119,25 +126,25 @@ final class Instance implements OperatorContext, Output {
         record Exchanged(Exchange exchange, Outbox outbox) implements Outgoing {}
     }
 
-    /** @param rejects whether rows that cannot be computed are put aside, rather than fail the epoch */
     Instance(
+            Graph graph,
             GraphNode node,
             InstanceId id,
             Operator operator,
             EpochClock clock,
             Supplier<RandomKey> randomKey,
-            boolean rejects,
             LeftOutRows leftOut,
             MemoryShare memory,
             EpochWatch watch,
             StateMemory.Share share,
             BooleanSupplier keepsAnswers) {
+        this.graph = graph;
         this.node = node;
         this.id = id;
         this.operator = operator;
         this.clock = clock;
         this.random = new EpochRandom(clock, () -> randomKey.get().derive(node.index() + " " + id));
-        this.rejects = rejects;
+        this.rejects = graph.onError() == OnError.DEAD_LETTER;
         this.leftOut = leftOut;
         this.rejections = new Rejections(leftOut);
         this.memory = memory;
@@ -251,7 +258,8 @@ final class Instance implements OperatorContext, Output {
     }
 
     /** Runs the instance's part of the epoch: rows, then time, then the end. Those it sends to directly come after it. */
-    void run() {
+    void run(OperatorTimer ofTask) {
+        timer = ofTask;
         try {
             if (ignoresInput()) {
                 leaveRows();
@@ -293,6 +301,15 @@ final class Instance implements OperatorContext, Output {
                             HINT,
                             e)
                     .with("node", node.planNodeId());
+        } finally {
+            countTime();
+            timer = null;
+        }
+    }
+
+    private void countTime() {
+        if (timer != null) {
+            watch.worked(node.index(), timer.lap());
         }
     }
 
@@ -383,6 +400,10 @@ final class Instance implements OperatorContext, Output {
         if (ignoresInput()) {
             return;
         }
+        if (sender != null) {
+            sender.countTime();
+            timer = sender.timer;
+        }
         isActive = true;
         rowsIn += batch.size();
         watch.took(node.index(), batch.size());
@@ -402,6 +423,7 @@ final class Instance implements OperatorContext, Output {
 
     @Override
     public void checkCanceled() {
+        countTime();
         watch.check(node.index());
     }
 
@@ -488,9 +510,21 @@ final class Instance implements OperatorContext, Output {
                         .inbox
                         .add(new Pending(queued.input(), share.batches().hold(batch)));
             } else {
-                ((Outgoing.Exchanged) receiver).outbox().add(batch);
+                send(batch, (Outgoing.Exchanged) receiver);
             }
         }
+    }
+
+    private void send(Batch batch, Outgoing.Exchanged to) {
+        Batch changes = graph.takesNetChanges(to.exchange().edge().to()) ? UpdatePairs.withoutUnchanged(batch) : batch;
+        if (changes != null) {
+            to.outbox().add(changes);
+        }
+    }
+
+    @Override
+    public @Nullable BitSet neededColumns(int planNodeId) {
+        return planNodeId == node.planNodeId() ? graph.neededColumns(node.index()) : null;
     }
 
     private long movesTo() {

@@ -238,8 +238,8 @@ final class Instances {
         changes++;
     }
 
-    NodeCounters counters(GraphNode node) {
-        return NodeCounters.of(node, of(node.index()), removed.get(node.index()));
+    NodeCounters counters(GraphNode node, long cpuNanos) {
+        return NodeCounters.of(node, of(node.index()), removed.get(node.index()), cpuNanos);
     }
 
     /** Of the splits that have not been removed. */

@@ -10,6 +10,7 @@ import java.util.Collection;
  * @param index index of the node in the graph
  * @param planNodeId id of the plan's node
  * @param watermarkMillis watermark of its output; {@link Watermarks#UNKNOWN} before there is one
+ * @param cpuNanos what it has used in epochs; 0 in the status of a job that an earlier release has deployed
  */
 public record NodeCounters(
         int index,
@@ -20,7 +21,8 @@ public record NodeCounters(
         long lateRows,
         long stateRows,
         long stateBytes,
-        long watermarkMillis) {
+        long watermarkMillis,
+        long cpuNanos) {
     /** What the instances of a node had counted that no longer exist. */
     static final class Removed {
         private long rowsIn;
@@ -34,7 +36,7 @@ public record NodeCounters(
         }
     }
 
-    static NodeCounters of(GraphNode node, Collection<Instance> instances, Removed removed) {
+    static NodeCounters of(GraphNode node, Collection<Instance> instances, Removed removed, long cpuNanos) {
         long rowsIn = removed.rowsIn;
         long rowsOut = removed.rowsOut;
         long lateRows = removed.lateRows;
@@ -58,6 +60,7 @@ public record NodeCounters(
                 lateRows,
                 stateRows,
                 stateBytes,
-                watermarks.combined(Watermarks.UNKNOWN));
+                watermarks.combined(Watermarks.UNKNOWN),
+                cpuNanos);
     }
 }

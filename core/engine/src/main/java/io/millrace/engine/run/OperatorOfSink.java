@@ -6,6 +6,8 @@ import io.millrace.dataflow.Output;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.dataflow.StatelessOperator;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.operators.UpdatePairs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -16,20 +18,39 @@ import org.jspecify.annotations.Nullable;
 final class OperatorOfSink implements StatelessOperator {
     private final BooleanSupplier keepsRows;
     private final Supplier<@Nullable NetChanges> netChanges;
+    /** Null unless each key gets one change, in place of a retraction and an addition. */
+    private final @Nullable KeyFolding keyFolding;
+
     private final BatchStore store;
     private final LeftOutRows leftOut;
     private final BatchQueue unfolded;
     private final List<Batch> kept = new ArrayList<>();
+    private boolean hasRetractions;
     private SinkWriter writer;
     private @Nullable StagedOutput staged;
 
+    /** Equal rows cancel each other first. Of what remains, each key keeps its last change. */
+    private record KeyFolding(NetChanges ofRows, NetChanges ofKeys) {
+        static @Nullable KeyFolding of(GraphNode.SinkRows rows) {
+            return rows.takesNetChanges()
+                            && rows.hasUpdateBefore()
+                            && !rows.key().isEmpty()
+                    ? new KeyFolding(
+                            new NetChanges(rows),
+                            new NetChanges(new GraphNode.SinkRows(rows.type(), rows.key(), false)))
+                    : null;
+        }
+    }
+
     /** @param netChanges null if the writer gets every change */
     OperatorOfSink(
+            GraphNode.SinkRows rows,
             SinkWriter writer,
             BooleanSupplier keepsRows,
             Supplier<@Nullable NetChanges> netChanges,
             BatchStore store,
             LeftOutRows leftOut) {
+        this.keyFolding = KeyFolding.of(rows);
         this.leftOut = leftOut;
         this.store = store;
         this.unfolded = new BatchQueue(store);
@@ -49,7 +70,13 @@ final class OperatorOfSink implements StatelessOperator {
 
     @Override
     public void process(int input, Batch batch, Output output) {
-        if (netChanges.get() == null) {
+        if (keyFolding != null) {
+            Batch changed = UpdatePairs.withoutUnchanged(batch);
+            if (changed != null) {
+                unfolded.accept(changed);
+                hasRetractions |= changed.rowKinds() != null;
+            }
+        } else if (netChanges.get() == null) {
             write(batch);
         } else {
             unfolded.accept(batch);
@@ -67,7 +94,14 @@ final class OperatorOfSink implements StatelessOperator {
     @Override
     public void endEpoch(Output output) {
         NetChanges folding = netChanges.get();
-        if (folding != null && !unfolded.isEmpty()) {
+        if (keyFolding != null && hasRetractions) {
+            BatchQueue changed = new BatchQueue(store);
+            keyFolding.ofRows.drain(unfolded, store, KeyRounds.KEYS, changed);
+            keyFolding.ofKeys.drain(changed, store, KeyRounds.KEYS, this::write);
+            hasRetractions = false;
+        } else if (keyFolding != null) {
+            unfolded.drain(this::write);
+        } else if (folding != null && !unfolded.isEmpty()) {
             folding.drain(unfolded, store, KeyRounds.KEYS, this::write);
         }
         staged = writer.stage();

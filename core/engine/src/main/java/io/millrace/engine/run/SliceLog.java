@@ -154,7 +154,7 @@ final class SliceLog {
             }
         }
         messages.deliver();
-        shard.running.forEach(Instance::run);
+        shard.running.forEach(instance -> instance.run(new OperatorTimer()));
         discardOutput(shard);
         dataflow.endEpoch();
     }

@@ -12,8 +12,9 @@ import java.util.function.IntFunction;
 record Task(List<Instance> instances) implements Runnable {
     @Override
     public void run() {
+        OperatorTimer timer = new OperatorTimer();
         for (Instance instance : instances) {
-            instance.run();
+            instance.run(timer);
         }
     }
 

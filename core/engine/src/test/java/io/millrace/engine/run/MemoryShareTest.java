@@ -11,7 +11,7 @@ class MemoryShareTest {
     private static final long HEAP = Runtime.getRuntime().maxMemory();
 
     private static NodeCounters node(int index, String name, long rowsOut, long stateRows, long stateBytes) {
-        return new NodeCounters(index, index + 1, name, 0, rowsOut, 0, stateRows, stateBytes, Watermarks.UNKNOWN);
+        return new NodeCounters(index, index + 1, name, 0, rowsOut, 0, stateRows, stateBytes, Watermarks.UNKNOWN, 0);
     }
 
     @Test

@@ -325,6 +325,22 @@ public final class AggregateState implements AutoCloseable {
         }
     }
 
+    /** The same for distinct values alone; with a sign of -1, they are subtracted. */
+    void addDistinctSlots(int[] from, int[] to, int count, int sign) {
+        for (int set = 0; set < distinctValues.length; set++) {
+            AggregateCalls.DistinctSet distinct = plan.distinctSets().get(set);
+            DistinctValues.Flat flat = DistinctValues.Flat.of(
+                    counted(set).groups(from, count),
+                    distinct.types(),
+                    distinct.filters().size(),
+                    to);
+            for (long[] deltas : flat.deltas()) {
+                Arrays.setAll(deltas, row -> sign * deltas[row]);
+            }
+            changeDistinct(set, flat.values(), flat.slots(), flat.deltas(), flat.count());
+        }
+    }
+
     /** Makes groups copies of others: {@code to[i]}, which is in its initial state, of {@code from[i]}. */
     public void copySlots(int[] from, int[] to, int count) {
         for (int i = 0; i < accumulators.length; i++) {

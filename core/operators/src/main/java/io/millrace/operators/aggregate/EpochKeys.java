@@ -10,6 +10,8 @@ import org.apache.flink.table.types.logical.LogicalType;
 
 /** The keys of one epoch in the order in which it brought them, numbered by slots. Forgotten when the epoch ends. */
 public final class EpochKeys {
+    private static final int SMALL_EPOCH_DIVISOR = 16;
+
     private final KeyTable keys;
     private int[] slots = {};
     private int[] order = {};
@@ -58,8 +60,15 @@ public final class EpochKeys {
         return columns;
     }
 
+    /** A small epoch does not pay for the size that a large one has given the table. */
     public void clear() {
-        keys.clear();
+        if (count < keys.slotLimit() / SMALL_EPOCH_DIVISOR) {
+            for (int i = 0; i < count; i++) {
+                keys.remove(order[i]);
+            }
+        } else {
+            keys.clear();
+        }
         count = 0;
     }
 }

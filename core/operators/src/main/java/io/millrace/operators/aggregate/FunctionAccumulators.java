@@ -55,6 +55,17 @@ final class FunctionAccumulators extends Accumulators {
             codec(accumulatorType).write(new Column[] {internal.build()}, 0, record);
             return record.finish();
         }
+
+        /** By content, so that a running window function stops at the first row that a change has not affected. */
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Partial partial && Arrays.equals(portableForm(), partial.portableForm());
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(portableForm());
+        }
     }
 
     FunctionAccumulators(

@@ -1,6 +1,7 @@
 package io.millrace.operators.aggregate;
 
 import io.millrace.data.Batch;
+import io.millrace.dataflow.CostNote;
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.expression.ExpressionCompiler;
@@ -11,13 +12,17 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
 
 /** Aggregates by key without windows; emits, at the end of an epoch, how each group touched has changed. */
 public final class GroupAggregateOperator extends GroupOperator {
     /** How long after the first epoch a total over no rows is emitted by default, in processing time. */
     public static final long TOTAL_WAIT_MILLIS = 1_000;
+
+    private static final Set<String> COLLECTING = Set.of("ARRAY_AGG", "LISTAGG", "COLLECT");
 
     private final boolean needRetraction;
 
@@ -58,6 +63,7 @@ public final class GroupAggregateOperator extends GroupOperator {
         private final long ttlMillis;
         private final long totalWaitMillis;
         private final boolean needRetraction;
+        private final boolean collectsAllRows;
 
         Factory(GroupAggregate node, RowType inputType, ExpressionCompiler expressions, long totalWaitMillis) {
             this.outputType = node.outputType();
@@ -69,6 +75,8 @@ public final class GroupAggregateOperator extends GroupOperator {
             this.keyTypes = GroupingKeys.types(grouping, inputType);
             this.generateUpdateBefore = node.generateUpdateBefore();
             this.needRetraction = node.needRetraction();
+            this.collectsAllRows = grouping.length == 0
+                    && node.aggregateCalls().stream().anyMatch(call -> COLLECTING.contains(call.displayName()));
         }
 
         @Override
@@ -79,6 +87,15 @@ public final class GroupAggregateOperator extends GroupOperator {
         @Override
         public String stateDescription() {
             return "by group: " + calls;
+        }
+
+        @Override
+        public @Nullable CostNote costNote(CostNote.Context context) {
+            return collectsAllRows && !context.isConstant(0)
+                    ? new CostNote(
+                            "Without GROUP BY, each change builds the whole value of this aggregate again",
+                            "Store the rows, and aggregate them in the query that reads the view.")
+                    : null;
         }
 
         @Override

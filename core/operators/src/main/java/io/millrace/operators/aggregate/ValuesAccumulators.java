@@ -97,6 +97,26 @@ final class ValuesAccumulators extends Accumulators {
         }
     }
 
+    /** Whether a bag only counts its values, so that it can give back those of another. */
+    boolean isInvertible() {
+        ValueBag bag = newBag.get();
+        return bag instanceof SortedBag || bag instanceof ExtremumBag;
+    }
+
+    /** Adds the values of groups to others, or with a sign of -1 subtracts them. */
+    void addSlots(int[] from, int[] to, int count, int sign) {
+        for (int i = 0; i < count; i++) {
+            ValueBag bag = bags.find(from[i]);
+            if (bag != null) {
+                ValueBag.Listing values = bag.portableForm();
+                bags.addAll(
+                        bags.get(to[i]),
+                        Arrays.asList(values.values().values()),
+                        values.occurrences().stream().map(each -> sign * each).toList());
+            }
+        }
+    }
+
     private RowData rowOf(Column[] arguments, int row) {
         GenericRowData values = new GenericRowData(arguments.length);
         for (int i = 0; i < arguments.length; i++) {

@@ -2,6 +2,7 @@ package io.millrace.operators.frame;
 
 import io.millrace.data.Column;
 import io.millrace.data.ColumnBuilder;
+import io.millrace.operators.RowTrees;
 import io.millrace.plan.expression.Literal;
 import io.millrace.state.IntStateColumn;
 import io.millrace.state.LongStateColumn;

@@ -4,6 +4,7 @@ import io.millrace.data.Batch;
 import io.millrace.data.Column;
 import io.millrace.data.ColumnBuilder;
 import io.millrace.data.Limits;
+import io.millrace.operators.RowTrees;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.SlotPool;
 import io.millrace.operators.aggregate.AggregateCalls;

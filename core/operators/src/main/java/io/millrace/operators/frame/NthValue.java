@@ -1,6 +1,7 @@
 package io.millrace.operators.frame;
 
 import io.millrace.data.Column;
+import io.millrace.operators.RowTrees;
 
 /** {@code NTH_VALUE}: the value of a row of the frame, counted from 1; NULL if the frame is shorter. */
 final class NthValue extends WindowFunction {

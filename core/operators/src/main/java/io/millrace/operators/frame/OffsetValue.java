@@ -1,5 +1,6 @@
 package io.millrace.operators.frame;
 
+import io.millrace.operators.RowTrees;
 import io.millrace.operators.aggregate.TwoColumns;
 
 /** {@code LAG} and {@code LEAD}: the value of the row at a distance, or a default where the partition has no such row. */

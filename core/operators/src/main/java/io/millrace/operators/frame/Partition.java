@@ -1,5 +1,6 @@
 package io.millrace.operators.frame;
 
+import io.millrace.operators.RowTrees;
 import io.millrace.operators.SortOrder;
 import java.util.function.IntPredicate;
 

@@ -1,6 +1,7 @@
 package io.millrace.operators.frame;
 
 import io.millrace.data.Batch;
+import io.millrace.operators.RowTrees;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.SortOrder;
 import io.millrace.state.RowTable;

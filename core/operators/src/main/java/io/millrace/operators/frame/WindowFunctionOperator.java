@@ -8,6 +8,7 @@ import io.millrace.dataflow.Spillable;
 import io.millrace.expression.EvaluationContext;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.OperatorEvaluation;
+import io.millrace.operators.RowTrees;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.Snapshots;
 import io.millrace.operators.aggregate.GroupingKeys;
@@ -73,7 +74,8 @@ public final class WindowFunctionOperator implements Spillable {
                                 keyColumns,
                                 keyTypes,
                                 Overflows.of(node.outputType(), expressions),
-                                new TimeToLive(ttlMillis)))
+                                new TimeToLive(ttlMillis)),
+                        context -> WindowCost.note(node, context))
                 .emittingResult(ttlMillis == 0)
                 .acceptingResults(ttlMillis == 0)
                 .spilling();

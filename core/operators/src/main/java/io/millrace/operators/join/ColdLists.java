@@ -194,7 +194,7 @@ final class ColdLists {
         return new Read(members.owners(), rows.read(members.records(), members.count()));
     }
 
-    private Chunk read(List<Entry> entries) {
+    Chunk read(List<Entry> entries) {
         RecordReader[] records =
                 entries.stream().map(entry -> new RecordReader(entry.value())).toArray(RecordReader[]::new);
         return new Chunk(
@@ -212,17 +212,51 @@ final class ColdLists {
         if (!has(key)) {
             return;
         }
-        forEachEntry(key, entries -> {
-            Chunk chunk = read(entries.stream()
-                    .filter(entry -> isWanted.test(new RecordReader(entry.value())))
-                    .toList());
-            if (chunk.slots.length > 0) {
-                visitor.accept(chunk);
-                takeOut(key, select(chunk, i -> chunk.isChanged[i] || chunk.isRemoved[i]));
-                putBack(key, select(chunk, i -> chunk.isChanged[i] && !chunk.isRemoved[i]));
-                Arrays.stream(chunk.slots).forEach(rows::release);
-            }
-        });
+        forEachEntry(
+                key,
+                entries -> visit(
+                        key,
+                        entries.stream()
+                                .filter(entry -> isWanted.test(new RecordReader(entry.value())))
+                                .toList(),
+                        visitor));
+    }
+
+    /** The same for the rows that there are at some ascending positions; null stands for all. */
+    void forEachAt(int key, long @Nullable [] positions, Consumer<Chunk> visitor) {
+        if (positions == null) {
+            forEach(key, record -> true, visitor);
+            return;
+        }
+        for (int from = 0; from < positions.length; from += cold.sizes().chunk()) {
+            byte[][] keys = Arrays.stream(
+                            positions,
+                            from,
+                            Math.min(positions.length, from + cold.sizes().chunk()))
+                    .mapToObj(at -> rowKey(key, at))
+                    .toArray(byte[][]::new);
+            visit(key, present(keys, cold.store().get(keys)), visitor);
+        }
+    }
+
+    private void visit(int key, List<Entry> entries, Consumer<Chunk> visitor) {
+        Chunk chunk = read(entries);
+        if (chunk.slots.length > 0) {
+            visitor.accept(chunk);
+            takeOut(key, select(chunk, i -> chunk.isChanged[i] || chunk.isRemoved[i]));
+            putBack(key, select(chunk, i -> chunk.isChanged[i] && !chunk.isRemoved[i]));
+            Arrays.stream(chunk.slots).forEach(rows::release);
+        }
+    }
+
+    /** As the store has them now. */
+    List<Entry> entriesOf(Chunk chunk) {
+        return present(chunk.keys, cold.store().get(chunk.keys));
+    }
+
+    /** Of a key that {@linkplain #has has} one. */
+    ColdList list(int key) {
+        return new ColdList(cold, ids[key]);
     }
 
     static Chunk select(Chunk chunk, IntPredicate isSelected) {
@@ -276,11 +310,14 @@ final class ColdLists {
     /** Takes the rows at ascending positions out of the store, as far as there are any. An index is left as it is. */
     Chunk takeAt(int key, long... positions) {
         byte[][] keys = Arrays.stream(positions).mapToObj(at -> rowKey(key, at)).toArray(byte[][]::new);
-        byte[][] values = cold.store().take(keys);
-        return read(IntStream.range(0, keys.length)
+        return read(present(keys, cold.store().take(keys)));
+    }
+
+    private static List<Entry> present(byte[][] keys, byte[][] values) {
+        return IntStream.range(0, keys.length)
                 .filter(i -> values[i] != null)
                 .mapToObj(i -> new Entry(keys[i], values[i]))
-                .toList());
+                .toList();
     }
 
     /** Reads the first row from a position on into a slot, which the caller releases; -1 if there is none. */

@@ -15,6 +15,7 @@ import io.millrace.operators.OperatorEvaluation;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.Snapshots;
 import io.millrace.operators.StateTtl;
+import io.millrace.operators.UpdatePairs;
 import io.millrace.operators.Volatility;
 import io.millrace.plan.Join;
 import io.millrace.plan.spec.Columns;
@@ -27,8 +28,12 @@ import io.millrace.state.KeyTable;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +53,8 @@ public final class JoinOperator implements Spillable {
     /** A list may get a {@link RangeIndex} from this fraction of a long one on. */
     private static final int INDEXED_LIST_DIVISOR = 8;
 
+    private final int planNodeId;
+    private final int outputWidth;
     private final JoinType joinType;
     private final JoinKeys joinKeys;
     private final @Nullable JoinCondition condition;
@@ -55,6 +62,9 @@ public final class JoinOperator implements Spillable {
     private final ChainHeads newest = new ChainHeads(2);
     private final JoinSide[] sides;
     private final SpilledSide[] spilled;
+    /** By input, the columns that the join's readers use; null if they need every change. */
+    private @Nullable List<BitSet> readColumns;
+
     private EvaluationContext evaluation = EvaluationContext.of(0, EvaluationContext.NO_WATERMARK);
 
     // Scratch space of one batch.
@@ -77,6 +87,8 @@ public final class JoinOperator implements Spillable {
             @Nullable Compiled<CompiledFilter> condition,
             @Nullable RangeCondition ranges) {
         JoinSpec spec = node.join();
+        this.planNodeId = node.id();
+        this.outputWidth = node.outputType().getFieldCount();
         this.joinType = spec.joinType();
         this.condition = JoinCondition.of(condition, node.join().nonEquiCondition());
         this.joinKeys = JoinKeys.of(spec);
@@ -132,7 +144,8 @@ public final class JoinOperator implements Spillable {
                 !StateTtl.isSet(node) && Volatility.isImmutable(node.join().nonEquiCondition());
         return OperatorFactory.withState(
                         "all rows of both inputs",
-                        () -> new JoinOperator(node, leftType, rightType, upsertInputs, condition, ranges))
+                        () -> new JoinOperator(node, leftType, rightType, upsertInputs, condition, ranges),
+                        new JoinCost(node, leftType.getFieldCount(), ranges)::note)
                 .spilling()
                 .emittingResult(isRepeatable && JoinResult.isKept(node.join(), leftType, rightType))
                 .acceptingResults(isRepeatable);
@@ -145,6 +158,11 @@ public final class JoinOperator implements Spillable {
     @Override
     public void open(OperatorContext context) {
         evaluation = new OperatorEvaluation(context);
+        BitSet read = context.neededColumns(planNodeId);
+        readColumns = read == null || sides[0].ranges() == null
+                ? null
+                : RangeCondition.byInput(
+                        read.get(0, outputWidth), sides[0].rows().columnCount());
     }
 
     @Override
@@ -171,7 +189,7 @@ public final class JoinOperator implements Spillable {
         int kept = replaced == null ? matchableCount : replaced.withoutReplaced(matchable, matchableCount);
         sides[input].apply(batch, keySlots, matchable, kept, degrees);
         sides[input].end(batch);
-        spilled[input].giveBack();
+        spilled[input].giveBack(batch, keySlots);
         if (batch.rowKinds() != null || matchableCount < size) {
             forgetEmptyKeys(size);
         }
@@ -183,7 +201,10 @@ public final class JoinOperator implements Spillable {
             int from = row;
             row = addCandidatesFrom(input, batch, row);
             if (row == from) {
-                row = probeLongList(input, batch, row, output);
+                List<Box> moved = movedBounds(input, batch, row);
+                row = moved == null
+                        ? probeLongList(input, batch, row, output)
+                        : moveBounds(input, batch, row, moved, output);
                 continue;
             }
             filterMatches(input, batch, evaluation);
@@ -233,14 +254,14 @@ public final class JoinOperator implements Spillable {
     /**
      * The rows of the other side with the same key, oldest first. What an inner join puts out has the kind of the row itself.
      *
-     * @return false, with nothing added, if their list is long
+     * @return false, with nothing added, if their list is long, or the row only moves a bound
      */
     private boolean addCandidates(int input, Batch batch, int row) {
         Replacements replaced = replacements[input];
         if ((matchableCount < batch.size() && joinKeys.matchesNothing(input, batch, row))
                 || (replaced != null && replaced.isUnknown(row))) {
             return true;
-        } else if (spilled[1 - input].hasColdRows(keySlots[row])) {
+        } else if (spilled[1 - input].hasColdRows(keySlots[row]) || movedBounds(input, batch, row) != null) {
             return false;
         }
         JoinSide other = sides[1 - input];
@@ -270,7 +291,7 @@ public final class JoinOperator implements Spillable {
     private void noteScan(int side, int key, int length) {
         RangeIndex ranges = sides[side].ranges();
         if (ranges != null && length > spilled[side].longList() / INDEXED_LIST_DIVISOR) {
-            ranges.scanned(key, length);
+            ranges.scanned(key, length, keys.size() == 1);
         }
     }
 
@@ -283,7 +304,7 @@ public final class JoinOperator implements Spillable {
                 && sides[1 - input].chains().count(keySlots[row], longList + 1) > longList) {
             return false;
         }
-        int[] slots = residentCandidates(input, batch, row, row);
+        int[] slots = residentCandidates(input, keySlots[row], () -> boxes(input, batch, row, row));
         if (slots.length > Limits.BATCH_ROWS) {
             return false;
         }
@@ -293,13 +314,69 @@ public final class JoinOperator implements Spillable {
         return true;
     }
 
-    /** The rows in memory that may match the rows {@code [first, last]} of one key, the oldest first. */
-    private int[] residentCandidates(int input, Batch batch, int first, int last) {
-        int key = keySlots[first];
-        RangeIndex own = sides[input].ranges();
+    /** Where the matches of the rows {@code [first, last]} can be. */
+    private List<Box> boxes(int input, Batch batch, int first, int last) {
+        RangeIndex own = Objects.requireNonNull(sides[input].ranges());
+        List<Box> boxes = new ArrayList<>(2);
+        for (int row = first; row <= last; row++) {
+            boxes.add(Box.matching(own.pointsOf(batch), row, own.condition().dimensions()));
+        }
+        return boxes;
+    }
+
+    /**
+     * Null unless a row begins an update of nothing but bounds that no reader uses, as of the average in {@code total > (SELECT avg(total) …)}. Then only
+     * the rows between the old and the new bounds change. Short lists are cheaper to join twice, many at a time.
+     */
+    private @Nullable List<Box> movedBounds(int input, Batch batch, int row) {
+        if (readColumns == null
+                || sides[input].hasDegrees()
+                || replacements[input] != null
+                || !UpdatePairs.beginsAt(batch, row)
+                || keySlots[row] != keySlots[row + 1]) {
+            return null;
+        }
+        int shortList = spilled[1 - input].longList() / INDEXED_LIST_DIVISOR;
+        if (!spilled[1 - input].hasColdRows(keySlots[row])
+                && sides[1 - input].chains().count(keySlots[row], shortList + 1) <= shortList) {
+            return null;
+        }
+        BitSet changed = new BitSet();
+        for (int column = 0; column < batch.columnCount(); column++) {
+            changed.set(column, !UpdatePairs.isUnchanged(batch.column(column), row));
+        }
+        RangeIndex own = Objects.requireNonNull(sides[input].ranges());
+        return changed.intersects(readColumns.get(input))
+                ? null
+                : own.condition().between(input, changed, own.pointsOf(batch), row);
+    }
+
+    /** Returns the row after the update. */
+    private int moveBounds(int input, Batch batch, int row, List<Box> between, Output output) {
+        longProbe(input, batch, row, () -> between, () -> {
+                    emit(changes, input, batch, output);
+                    matches.clear();
+                    changes.clear();
+                })
+                .moveBound(decisions[input], row + 1);
+        return row + 2;
+    }
+
+    private LongProbe longProbe(int input, Batch batch, int row, Supplier<List<Box>> boxes, Runnable emit) {
+        SpilledSide other = spilled[1 - input];
+        return new LongProbe(
+                other,
+                other.candidates(keySlots[row], boxes, residentCandidates(input, keySlots[row], boxes)),
+                matches,
+                isAgain -> filterMatches(input, batch, isAgain ? OperatorEvaluation.silent(evaluation) : evaluation),
+                emit);
+    }
+
+    /** At least the other side's rows in memory that are in the boxes, the oldest first. */
+    private int[] residentCandidates(int input, int key, Supplier<List<Box>> boxes) {
         RangeIndex other = sides[1 - input].ranges();
-        if (own != null && other != null && other.covers(key)) {
-            return other.find(key, own.pointsOf(batch), first, last);
+        if (other != null && other.covers(key)) {
+            return other.find(key, boxes.get());
         }
         int[] list = sides[1 - input].chains().list(key);
         noteScan(1 - input, key, list.length);
@@ -311,13 +388,8 @@ public final class JoinOperator implements Spillable {
         FullBatches batches = new FullBatches(output);
         Replacements replaced = replacements[input];
         int last = replaced != null && replaced.isReplaced(row) ? row + 1 : row;
-        LongProbe probe = new LongProbe(
-                spilled[1 - input],
-                keySlots[row],
-                residentCandidates(input, batch, row, last),
-                matches,
-                isAgain -> filterMatches(input, batch, isAgain ? OperatorEvaluation.silent(evaluation) : evaluation),
-                () -> emit(input, batch, batches));
+        LongProbe probe =
+                longProbe(input, batch, row, () -> boxes(input, batch, row, last), () -> emit(input, batch, batches));
 
         if (emitsMatches(input)) {
             probe.match(batch.rowKind(row), row);

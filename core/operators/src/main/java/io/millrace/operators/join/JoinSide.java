@@ -12,6 +12,7 @@ import io.millrace.state.TimeToLive;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
@@ -43,6 +44,8 @@ final class JoinSide implements ColdLists.Rows {
     private final RowChains chains;
 
     private @Nullable RangeIndex ranges;
+    /** Null if rows have a unique key, expire, or cannot be hashed. */
+    private final @Nullable EqualRows equalRows;
 
     /** By row: how many rows of the other side it matches. */
     private final IntPages degrees = new IntPages(0);
@@ -63,6 +66,8 @@ final class JoinSide implements ColdLists.Rows {
 
     /** Told the slot of each row that is retracted. */
     private IntConsumer onRetraction = slot -> {};
+    /** Told each row of the batch that retracts none of those in memory. */
+    private IntConsumer onMiss = row -> {};
 
     // Scratch space: rows of the batch whose values are still to be copied to slots.
     private int[] newRows = {};
@@ -79,6 +84,9 @@ final class JoinSide implements ColdLists.Rows {
         this.allColumns = IntStream.range(0, types.size()).toArray();
         this.rows = new RowTable(types);
         this.ttl = new TimeToLive(ttlMillis);
+        this.equalRows = inputKey.kind() == InputKey.Kind.MULTISET && ttlMillis == 0 && EqualRows.supports(types)
+                ? new EqualRows(rows, chains)
+                : null;
         this.uniqueKeys = inputKey.kind() == InputKey.Kind.UNIQUE
                 ? new KeyTable(
                         IntStream.of(inputKey.columns()).mapToObj(types::get).toList())
@@ -222,6 +230,9 @@ final class JoinSide implements ColdLists.Rows {
             }
         }
         rows.set(newSlots, batch, newRows, added);
+        if (equalRows != null) {
+            equalRows.endBatch();
+        }
     }
 
     /** Each row gets a place of its own. */
@@ -285,6 +296,7 @@ final class JoinSide implements ColdLists.Rows {
     private void retract(int key, Batch batch, int row) {
         int slot = inputKey.kind() == InputKey.Kind.MULTISET ? findEqual(key, batch, row) : rowToReplace(key, row);
         if (slot == NONE) {
+            onMiss.accept(row);
             return;
         }
         unlink(key, slot);
@@ -298,6 +310,9 @@ final class JoinSide implements ColdLists.Rows {
 
     /** Of several the newest, which is found first; the oldest where rows have a time to live, so that what is left lives on. */
     private int findEqual(int key, Batch batch, int row) {
+        if (equalRows != null) {
+            return equalRows.take(key, batch, row);
+        }
         int found = NONE;
         int slot = chains.newest(key);
         while (slot != NONE && (found == NONE || ttl.isOn())) {
@@ -340,6 +355,48 @@ final class JoinSide implements ColdLists.Rows {
 
     boolean expires() {
         return ttl.isOn();
+    }
+
+    boolean hashesRows() {
+        return equalRows != null;
+    }
+
+    void onMiss(IntConsumer listener) {
+        onMiss = listener;
+    }
+
+    /** Puts rows that were {@linkplain #read read} before those that a key has. */
+    void addOlder(int key, int[] slots) {
+        if (slots.length == 0) {
+            return;
+        }
+        if (ranges != null) {
+            ranges.forget(key);
+        }
+        if (equalRows != null) {
+            equalRows.forget(key);
+        }
+        chains.addOlder(key, slots);
+        index(key, slots);
+    }
+
+    /** The same for rows with a unique key that are {@linkplain #drop dropped} after this batch, so that their order does not matter. */
+    void addBorrowed(int key, int[] slots) {
+        for (int slot : slots) {
+            chains.add(key, slot);
+            if (ranges != null) {
+                ranges.ignore(slot);
+            }
+        }
+        if (slots.length > 0) {
+            index(key, slots);
+        }
+    }
+
+    private void index(int key, int[] slots) {
+        int[] keys = new int[slots.length];
+        Arrays.fill(keys, key);
+        index(keys, slots);
     }
 
     void onRetraction(IntConsumer listener) {
@@ -435,7 +492,7 @@ final class JoinSide implements ColdLists.Rows {
             uniqueRows.set(unique, FORGOTTEN);
         }
         for (int slot : slots) {
-            chains.remove(key, slot);
+            unlink(key, slot);
             release(slot);
         }
     }
@@ -450,6 +507,7 @@ final class JoinSide implements ColdLists.Rows {
                 + ttl.sizeBytes()
                 + (uniqueKeys == null ? 0 : uniqueKeys.sizeBytes())
                 + chains.sizeBytes()
+                + (equalRows == null ? 0 : equalRows.sizeBytes())
                 + (ranges == null ? 0 : ranges.sizeBytes())
                 + degrees.sizeBytes()
                 + uniqueRows.sizeBytes()

@@ -6,7 +6,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A k-d tree of slots, which finds those whose coordinates all reach given minima. Each node has the maxima of its points. A subtree that has become
+ * A k-d tree of slots, which finds those whose points are in a box. Each node has the maxima of its points. A subtree that has become
  * lopsided is built again, so a change takes amortized polylogarithmic time.
  */
 final class KdTree {
@@ -165,33 +165,37 @@ final class KdTree {
     }
 
     /** Gives the slots in no particular order, and returns how many nodes it has visited. */
-    int find(long[] minima, IntConsumer found) {
-        return find(root, minima, found);
+    int find(Box box, IntConsumer found) {
+        return find(root, box, found);
     }
 
-    private int find(Node node, long[] minima, IntConsumer found) {
-        for (int dimension = 0; dimension < minima.length; dimension++) {
-            if (node.maxima[dimension] < minima[dimension]) {
+    private int find(Node node, Box box, IntConsumer found) {
+        for (int dimension = 0; dimension < coordinates.length; dimension++) {
+            if (node.maxima[dimension] < box.minima()[dimension]) {
                 return 1;
             }
         }
         Split split = node.split;
         if (split != null) {
-            return 1 + find(split.lower, minima, found) + find(split.upper, minima, found);
+            return 1
+                    + find(split.lower, box, found)
+                    + (split.coordinate > box.maxima()[node.dimension] ? 0 : find(split.upper, box, found));
         }
         for (int i = 0; i < node.size; i++) {
-            if (reaches(node.slots[i], minima)) {
+            if (isIn(node.slots[i], box)) {
                 found.accept(node.slots[i]);
             }
         }
         return 1;
     }
 
-    private boolean reaches(int slot, long[] minima) {
-        int dimension = 0;
-        while (dimension < minima.length && coordinates[dimension].get(slot) >= minima[dimension]) {
-            dimension++;
+    private boolean isIn(int slot, Box box) {
+        for (int dimension = 0; dimension < coordinates.length; dimension++) {
+            long value = coordinates[dimension].get(slot);
+            if (value < box.minima()[dimension] || value > box.maxima()[dimension]) {
+                return false;
+            }
         }
-        return dimension == minima.length;
+        return true;
     }
 }

@@ -9,8 +9,7 @@ import java.util.Arrays;
  */
 final class LongProbe {
     private final SpilledSide other;
-    private final int key;
-    private final int[] resident;
+    private final SpilledSide.Candidates candidates;
     private final JoinedRows matches;
     private final Filter filter;
     private final Runnable emit;
@@ -22,13 +21,11 @@ final class LongProbe {
     }
 
     /**
-     * @param resident the candidates among the rows in memory
      * @param emit emits what was decided, and clears the matches
      */
-    LongProbe(SpilledSide other, int key, int[] resident, JoinedRows matches, Filter filter, Runnable emit) {
+    LongProbe(SpilledSide other, SpilledSide.Candidates candidates, JoinedRows matches, Filter filter, Runnable emit) {
         this.other = other;
-        this.key = key;
-        this.resident = resident;
+        this.candidates = candidates;
         this.matches = matches;
         this.filter = filter;
         this.emit = emit;
@@ -36,7 +33,7 @@ final class LongProbe {
 
     /** Emits the matches of a row as they are, for an inner join. */
     void match(byte kind, int row) {
-        other.forEachChunk(key, resident, slots -> {
+        other.forEachChunk(candidates, slots -> {
             findMatches(kind, row, slots, false);
             emit.run();
         });
@@ -45,7 +42,7 @@ final class LongProbe {
     /** Returns the degree of the row. */
     int decide(JoinChanges decisions, byte kind, int row) {
         int[] degree = {0};
-        other.forEachChunk(key, resident, slots -> {
+        other.forEachChunk(candidates, slots -> {
             degree[0] += findMatches(kind, row, slots, false);
             decisions.decideSome(kind, row);
             emit.run();
@@ -59,13 +56,13 @@ final class LongProbe {
     int replace(JoinChanges decisions, int row, boolean needsDegree) {
         int[] degrees = {0, 0};
         if (needsDegree) {
-            other.forEachChunk(key, resident, slots -> {
+            other.forEachChunk(candidates, slots -> {
                 degrees[0] += findMatches(Batch.UPDATE_BEFORE, row - 1, slots, false);
                 degrees[1] += findMatches(Batch.UPDATE_AFTER, row, slots, false);
             });
         }
         if (decisions.beginReplacing(row, degrees[0], degrees[1])) {
-            other.forEachChunk(key, resident, slots -> {
+            other.forEachChunk(candidates, slots -> {
                 boolean[] wasMatch = matching(Batch.UPDATE_BEFORE, row - 1, slots, needsDegree);
                 boolean[] isMatch = matching(Batch.UPDATE_AFTER, row, slots, needsDegree);
                 for (int i = 0; i < slots.length; i++) {
@@ -79,6 +76,20 @@ final class LongProbe {
         }
         emit.run();
         return degrees[1];
+    }
+
+    /** For a row that differs from the one before it only in a bound of the condition. The pairs that match both stay as they are. */
+    void moveBound(JoinChanges decisions, int row) {
+        other.forEachChunk(candidates, slots -> {
+            boolean[] wasMatch = matching(Batch.UPDATE_BEFORE, row - 1, slots, false);
+            boolean[] isMatch = matching(Batch.UPDATE_AFTER, row, slots, false);
+            for (int i = 0; i < slots.length; i++) {
+                if (wasMatch[i] != isMatch[i]) {
+                    decisions.replaceMatch(row, slots[i], wasMatch[i], isMatch[i]);
+                }
+            }
+            emit.run();
+        });
     }
 
     private int findMatches(byte kind, int row, int[] slots, boolean isAgain) {

@@ -7,8 +7,14 @@ import io.millrace.data.FloatColumn;
 import io.millrace.data.IntColumn;
 import io.millrace.data.LongColumn;
 import io.millrace.data.ObjectColumn;
+import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.Literal;
+import io.millrace.plan.postgres.Kernel;
+import io.millrace.plan.postgres.TypeKernels;
 import java.math.BigDecimal;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.DecimalType;
@@ -20,6 +26,8 @@ import org.apache.flink.table.types.logical.LogicalTypeRoot;
 final class OrderKeys {
     /** The key of NaN. Callers must assume nothing about a value with this key. */
     static final long UNORDERED = Long.MAX_VALUE;
+
+    private static final int ADDRESS_BITS = 61;
 
     private OrderKeys() {}
 
@@ -65,6 +73,27 @@ final class OrderKeys {
                 value instanceof TimestampData time
                         ? (double) time.getMillisecond()
                         : ((DecimalData) value).toBigDecimal().doubleValue());
+    }
+
+    /** Whether it is the {@linkplain TypeKernels#sortKey sort key} of an {@code inet} or {@code cidr}. */
+    static boolean isAddress(Expression value) {
+        return value instanceof Call call
+                && Kernel.of(call.function())
+                        .filter(kernel -> kernel.equals(Kernel.of("sortKey", kernel.resultType())))
+                        .isPresent()
+                && call.operands().get(1) instanceof Literal type
+                && Set.of("inet", "cidr").contains(String.valueOf(type.value()));
+    }
+
+    /** Such a sort key has the digit of the family, a digit for each bit of the network, and a slash. */
+    static long ofAddress(BytesColumn keys, int row) {
+        byte[] bytes = keys.bytes();
+        int start = keys.start(row);
+        long key = bytes[start] == '6' ? 1L << ADDRESS_BITS : 0;
+        for (int bit = 1; bit <= ADDRESS_BITS && bytes[start + bit] != '/'; bit++) {
+            key |= (long) (bytes[start + bit] - '0') << (ADDRESS_BITS - bit);
+        }
+        return key;
     }
 
     private static long of(double value) {

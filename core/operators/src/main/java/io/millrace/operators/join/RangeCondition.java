@@ -1,6 +1,7 @@
 package io.millrace.operators.join;
 
 import io.millrace.data.Batch;
+import io.millrace.data.BytesColumn;
 import io.millrace.data.Column;
 import io.millrace.expression.Compiled;
 import io.millrace.expression.CompiledCalc;
@@ -11,18 +12,19 @@ import io.millrace.operators.Volatility;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
-import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputColumns;
-import io.millrace.plan.postgres.Kernel;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +36,14 @@ import org.jspecify.annotations.Nullable;
  * which it would fail always passes.
  */
 final class RangeCondition {
+    /** Raise it when a value gets another coordinate, so that indexes on disk are built again. */
+    private static final int COORDINATES_VERSION = 1;
+
     private static final int MAX_DIMENSIONS = 6;
     private static final long MATCHES_ALL = Long.MAX_VALUE;
     private static final long MATCHES_NONE = Long.MIN_VALUE;
-    private static final Set<String> INFALLIBLE =
-            Set.of("AND", "OR", "NOT", "=", "<>", "<", "<=", ">", ">=", "IS NULL", "IS NOT NULL");
+    private static final Set<String> INFALLIBLE = Set.of(
+            "AND", "OR", "NOT", "=", "<>", "<", "<=", ">", ">=", "IS NULL", "IS NOT NULL", "IS TRUE", "IS NOT TRUE");
 
     private final List<Comparison> comparisons;
     private final List<Compiled<CompiledCalc>> operands;
@@ -46,13 +51,38 @@ final class RangeCondition {
     /** After a comparison with NULL, the rest of the condition is still evaluated. */
     private final boolean canRestFail;
 
-    /** @param operands by input, each over the columns of that input */
-    private record Comparison(List<Expression> operands, int greaterInput) {}
+    /** By input, the columns that the rest of the condition reads. */
+    private final List<BitSet> restColumns;
 
-    private RangeCondition(List<Comparison> comparisons, List<Compiled<CompiledCalc>> operands, boolean canRestFail) {
+    private final BitSet isOfAddresses = new BitSet();
+    private final byte[] fingerprint;
+
+    /**
+     * @param operands by input, each over the columns of that input
+     * @param matchesNull as in {@code (a >= b) IS NOT TRUE}
+     */
+    private record Comparison(List<Expression> operands, int greaterInput, boolean matchesNull) {
+        boolean isOfAddresses() {
+            return operands.stream().allMatch(OrderKeys::isAddress);
+        }
+    }
+
+    private RangeCondition(
+            List<Comparison> comparisons,
+            List<Compiled<CompiledCalc>> operands,
+            boolean canRestFail,
+            List<BitSet> restColumns) {
         this.comparisons = comparisons;
         this.operands = operands;
         this.canRestFail = canRestFail;
+        this.restColumns = restColumns;
+        for (int i = 0; i < comparisons.size(); i++) {
+            isOfAddresses.set(i, comparisons.get(i).isOfAddresses());
+        }
+        this.fingerprint = UUID.nameUUIDFromBytes(
+                        (COORDINATES_VERSION + " " + comparisons + canRestFail).getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     /** Null if no such comparison precedes the conjuncts that can fail. */
@@ -63,6 +93,7 @@ final class RangeCondition {
         }
         List<Comparison> found = new ArrayList<>();
         boolean canRestFail = false;
+        BitSet rest = new BitSet();
         for (Expression conjunct : conjuncts(condition).toList()) {
             Comparison comparison = found.size() < MAX_DIMENSIONS ? comparison(conjunct, left.getFieldCount()) : null;
             if (comparison != null) {
@@ -70,6 +101,8 @@ final class RangeCondition {
             } else if (!allCalls(conjunct, call -> INFALLIBLE.stream().anyMatch(call::calls))) {
                 canRestFail = true;
                 break;
+            } else {
+                InputColumns.add(conjunct, rest);
             }
         }
         if (found.isEmpty()) {
@@ -81,7 +114,12 @@ final class RangeCondition {
                         found.stream().map(each -> each.operands.get(input)).toList(),
                         null))
                 .toList();
-        return new RangeCondition(found, operands, canRestFail);
+        return new RangeCondition(found, operands, canRestFail, byInput(rest, left.getFieldCount()));
+    }
+
+    /** Divides columns of a joined row. */
+    static List<BitSet> byInput(BitSet columns, int leftWidth) {
+        return List.of(columns.get(0, leftWidth), columns.get(leftWidth, Math.max(leftWidth, columns.length())));
     }
 
     private static Stream<Expression> conjuncts(Expression condition) {
@@ -91,9 +129,15 @@ final class RangeCondition {
     }
 
     private static @Nullable Comparison comparison(Expression conjunct, int leftWidth) {
+        if (conjunct instanceof Call test && (test.calls("IS TRUE") || test.calls("IS NOT TRUE"))) {
+            Comparison tested = comparison(test.operands().get(0), leftWidth);
+            return tested == null || test.calls("IS TRUE")
+                    ? tested
+                    : new Comparison(tested.operands, 1 - tested.greaterInput, !tested.matchesNull);
+        }
         if (!(conjunct instanceof Call call
                 && Stream.of("<", "<=", ">", ">=").anyMatch(call::calls)
-                && allCalls(call, RangeCondition::isPure))) {
+                && Volatility.isImmutable(call))) {
             return null;
         }
         int greaterOperand = call.calls("<") || call.calls("<=") ? 1 : 0;
@@ -106,16 +150,11 @@ final class RangeCondition {
                     && OrderKeys.areComparable(left.type(), right.type())) {
                 return new Comparison(
                         List.of(left, InputColumns.moved(right, column -> column - leftWidth)),
-                        greaterOperand == leftOperand ? 0 : 1);
+                        greaterOperand == leftOperand ? 0 : 1,
+                        false);
             }
         }
         return null;
-    }
-
-    private static boolean isPure(Call call) {
-        return call.function() instanceof FunctionIdentifier.BuiltIn
-                ? !Volatility.readsClockOrChance(call)
-                : Kernel.of(call.function()).isPresent();
     }
 
     private static boolean allCalls(Expression value, Predicate<Call> test) {
@@ -135,6 +174,54 @@ final class RangeCondition {
         return comparisons.size();
     }
 
+    /** Whether an input's columns only serve as bounds, so that {@link #between} applies to any change of them. */
+    boolean hasOnlyBounds(int input) {
+        return !canRestFail && restColumns.get(input).isEmpty();
+    }
+
+    /** Whether all comparisons are of text, of which a coordinate has only the beginning. */
+    boolean isOfText() {
+        return isOfAddresses.isEmpty()
+                && comparisons.stream()
+                        .allMatch(each -> each.operands.get(0).type().is(LogicalTypeRoot.VARCHAR));
+    }
+
+    /** Equal for conditions that give equal points. */
+    byte[] fingerprint() {
+        return fingerprint;
+    }
+
+    /**
+     * Where the rows of the other side are that match either a row or the next one, but not both, and those for which the condition may fail.
+     *
+     * @param changed the columns in which the two rows differ
+     * @return null unless they differ only in bounds that have a place in the order
+     */
+    @Nullable
+    List<Box> between(int input, BitSet changed, long[] points, int row) {
+        if (canRestFail || changed.intersects(restColumns.get(input))) {
+            return null;
+        }
+        Box before = Box.matching(points, row, dimensions());
+        Box after = Box.matching(points, row + 1, dimensions());
+        List<Box> boxes = new ArrayList<>();
+        for (int i = 0; i < dimensions(); i++) {
+            long least = Math.min(before.minima()[i], after.minima()[i]);
+            if (least == ~MATCHES_ALL) {
+                return null;
+            } else if (changed.intersects(columns(comparisons.get(i).operands.get(input)))) {
+                long most = Math.max(before.minima()[i], after.minima()[i]);
+                for (Box matches : List.of(before, after)) {
+                    if (matches.minima()[i] == least) {
+                        boxes.add(matches.with(i, least, most));
+                    }
+                    boxes.add(matches.with(i, MATCHES_ALL, MATCHES_ALL));
+                }
+            }
+        }
+        return boxes;
+    }
+
     /** For one thread: gives the points of an input's rows, one after the other. */
     Function<Batch, long[]> newMapper(int input) {
         CompiledCalc calc = operands.get(input).newInstance();
@@ -145,19 +232,21 @@ final class RangeCondition {
             Batch values = calc.apply(rows, silent);
             for (int i = 0; values != null && i < dimensions(); i++) {
                 for (int row = 0; row < values.size(); row++) {
-                    points[calc.inputRow(row) * dimensions() + i] =
-                            coordinate(comparisons.get(i), input, values.column(i), row);
+                    points[calc.inputRow(row) * dimensions() + i] = coordinate(i, input, values.column(i), row);
                 }
             }
             return points;
         };
     }
 
-    private long coordinate(Comparison comparison, int input, Column values, int row) {
+    private long coordinate(int dimension, int input, Column values, int row) {
+        Comparison comparison = comparisons.get(dimension);
         if (values.isNull(row)) {
-            return canRestFail ? MATCHES_ALL : MATCHES_NONE;
+            return canRestFail || comparison.matchesNull ? MATCHES_ALL : MATCHES_NONE;
         }
-        long key = OrderKeys.of(values, comparison.operands.get(input).type(), row);
+        long key = isOfAddresses.get(dimension)
+                ? OrderKeys.ofAddress((BytesColumn) values, row)
+                : OrderKeys.of(values, comparison.operands.get(input).type(), row);
         if (key == OrderKeys.UNORDERED) {
             return MATCHES_ALL;
         }

@@ -8,6 +8,7 @@ import io.millrace.state.LongPages;
 import io.millrace.state.RowTable;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -23,7 +24,10 @@ final class RangeIndex {
 
     private static final int MIN_ALLOWED_CHANGES = 16;
     private static final int BYTES_PER_KEY = 96;
+    /** In place of an arrival. */
+    private static final int IGNORED = -1;
 
+    private final RangeCondition condition;
     private final RowTable rows;
     private final RowChains chains;
     private final Function<Batch, long[]> mapper;
@@ -55,6 +59,7 @@ final class RangeIndex {
     }
 
     RangeIndex(RangeCondition condition, int input, RowTable rows, RowChains chains) {
+        this.condition = condition;
         this.rows = rows;
         this.chains = chains;
         this.mapper = condition.newMapper(input);
@@ -70,6 +75,20 @@ final class RangeIndex {
         return points;
     }
 
+    long[] pointsOf(int[] slots) {
+        return mapper.apply(new Batch(rows.gather(slots, slots.length), null, slots.length));
+    }
+
+    RangeCondition condition() {
+        return condition;
+    }
+
+    /** A row is in its list only for this batch, and stays out of the tree. */
+    void ignore(int slot) {
+        arrivals.ensureCapacity(slot + 1);
+        arrivals.set(slot, IGNORED);
+    }
+
     void endBatch() {
         points = null;
     }
@@ -79,17 +98,17 @@ final class RangeIndex {
         return known != null && known.tree != null;
     }
 
-    /** The list of a key that it does not cover was scanned, and is long enough for a tree. */
-    void scanned(int key, int length) {
+    /** The list of a key that it does not cover was scanned, and is long enough for a tree. The only key of a join is sure to be searched again. */
+    void scanned(int key, int length, boolean isOnlyKey) {
         Key known = keys.computeIfAbsent(key, added -> new Key());
         known.allowedChanges = allowedChanges(length);
-        if (++known.scans < SCANS_BEFORE_TREE) {
+        if (++known.scans < SCANS_BEFORE_TREE && !isOnlyKey) {
             return;
         }
         int[] list = chains.list(key);
         for (int from = 0; from < list.length; from += Limits.BATCH_ROWS) {
             int[] slots = Arrays.copyOfRange(list, from, Math.min(list.length, from + Limits.BATCH_ROWS));
-            long[] stored = mapper.apply(new Batch(rows.gather(slots, slots.length), null, slots.length));
+            long[] stored = pointsOf(slots);
             for (int row = 0; row < slots.length; row++) {
                 setPoint(slots[row], stored, row, known.nextArrival++);
             }
@@ -111,18 +130,14 @@ final class RangeIndex {
         arrivals.set(slot, arrival);
     }
 
-    /** The rows of a key that it covers which may match any of the other side's rows {@code [first, last]}, the oldest first. */
-    int[] find(int key, long[] otherPoints, int first, int last) {
+    /** The rows of a key that it covers whose points are in any of some boxes, the oldest first. */
+    int[] find(int key, List<Box> boxes) {
         Key known = Objects.requireNonNull(keys.get(key));
         KdTree tree = Objects.requireNonNull(known.tree);
         known.allowedChanges = allowedChanges(tree.size());
         foundCount = 0;
-        long[] minima = new long[coordinates.length];
-        for (int row = first; row <= last; row++) {
-            for (int dimension = 0; dimension < minima.length; dimension++) {
-                minima[dimension] = ~otherPoints[row * minima.length + dimension];
-            }
-            tree.find(minima, this::addFound);
+        for (Box box : boxes) {
+            tree.find(box, this::addFound);
         }
         Arrays.sort(found, 0, foundCount);
         int[] slots = new int[foundCount];
@@ -143,7 +158,7 @@ final class RangeIndex {
     /** A slot gets a row of the batch: as the newest of its key, or in place of another. */
     void put(int key, int slot, boolean replaces, Batch batch, int row) {
         KdTree tree = treeToChange(key);
-        if (tree == null) {
+        if (tree == null || (replaces && arrivals.get(slot) == IGNORED)) {
             return;
         } else if (replaces) {
             tree.remove(slot);
@@ -163,7 +178,7 @@ final class RangeIndex {
         KdTree tree = treeToChange(key);
         if (chains.newest(key) == JoinSide.NONE) {
             forget(key);
-        } else if (tree != null) {
+        } else if (tree != null && arrivals.get(slot) != IGNORED) {
             tree.remove(slot);
             indexedRows--;
         }

@@ -95,7 +95,12 @@ final class RowChains {
 
     /** The rows of a key, the oldest first. */
     int[] list(int key) {
-        int[] list = new int[count(key, Integer.MAX_VALUE)];
+        return newest(key, count(key, Integer.MAX_VALUE));
+    }
+
+    /** The last rows of that list. */
+    int[] newest(int key, int count) {
+        int[] list = new int[count];
         for (int i = list.length - 1, row = newest(key); i >= 0; i--, row = older(row)) {
             list[i] = row;
         }

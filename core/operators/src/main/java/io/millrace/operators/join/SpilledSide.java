@@ -16,12 +16,17 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One side of a regular join together with the rows that its keys have {@linkplain ColdLists on disk}, which are older than those in
  * memory. Rows on disk that a batch replaces or retracts are borrowed for that batch, so that {@link JoinSide} needs to know nothing of it.
+ * Rows that it can hash are {@linkplain ColdEqualRows removed on disk} instead.
  */
 final class SpilledSide {
     /** Each new row loads the list in its key's record. So a side that is rarely read keeps at most this fraction of a long list there. */
@@ -34,6 +39,10 @@ final class SpilledSide {
     private final Map<Integer, ColdLists.Chunk> borrowed = new LinkedHashMap<>();
 
     private final BitSet retracted = new BitSet();
+    /** The rows of the batch whose retraction has to be applied on disk. */
+    private final BitSet missed = new BitSet();
+    /** The keys whose lists were found to be long since this side last changed. */
+    private final BitSet staysLong = new BitSet();
 
     // Rows of the other input and of its own, since the last eviction.
     private long probes;
@@ -42,6 +51,7 @@ final class SpilledSide {
     SpilledSide(JoinSide side) {
         this.side = side;
         this.cold = new ColdLists(side);
+        side.onMiss(missed::set);
     }
 
     void use(ColdState state) {
@@ -60,8 +70,16 @@ final class SpilledSide {
     }
 
     private void loadIfShort(int key) {
-        if (cold.has(key)) {
-            link(key, cold.takeIfShort(key, side.chains().count(key, longList() + 1)));
+        if (cold.has(key) && !staysLong.get(key)) {
+            ColdList list = cold.list(key);
+            side.addOlder(key, cold.takeIfShort(key, side.chains().count(key, longList() + 1)));
+            if (!cold.has(key) && side.hashesRows()) {
+                list.dropIndex(ColdState.ROW_INDEX);
+            }
+            if (!cold.has(key) && side.ranges() != null) {
+                list.dropIndex(ColdState.RANGE_NODE);
+            }
+            staysLong.set(key, cold.has(key) && !side.expires());
         }
     }
 
@@ -69,25 +87,12 @@ final class SpilledSide {
         return cold.has(key);
     }
 
-    private void link(int key, int[] olderRows) {
-        if (olderRows.length > 0) {
-            RangeIndex ranges = side.ranges();
-            if (ranges != null) {
-                ranges.forget(key);
-            }
-            side.chains().addOlder(key, olderRows);
-            int[] keys = new int[olderRows.length];
-            Arrays.fill(keys, key);
-            side.index(keys, olderRows);
-        }
-    }
-
     /** Shows a visitor all rows of a key, the oldest first, some at a time. A short list is one chunk, wherever its rows are. */
     void forEachChunk(int key, Consumer<int[]> visitor) {
         int[] resident = side.chains().list(key);
         int[] older = cold.has(key) ? cold.readIfShort(key, resident.length) : new int[0];
         if (older.length == 0) {
-            forEachChunk(key, resident, visitor);
+            forEachChunk(new Candidates(key, null, resident), visitor);
         } else {
             visitor.accept(IntStream.concat(IntStream.of(older), IntStream.of(resident))
                     .toArray());
@@ -95,9 +100,10 @@ final class SpilledSide {
         }
     }
 
-    /** The same for a long list, with only some of its rows in memory. The visitor may change their degrees. */
-    void forEachChunk(int key, int[] list, Consumer<int[]> visitor) {
-        cold.forEach(key, record -> true, chunk -> {
+    /** The same for some rows of a long list. The visitor may change their degrees. */
+    void forEachChunk(Candidates candidates, Consumer<int[]> visitor) {
+        int[] list = candidates.resident;
+        cold.forEachAt(candidates.key, candidates.positions, chunk -> {
             int[] degrees = side.hasDegrees()
                     ? IntStream.of(chunk.slots).map(side::degree).toArray()
                     : new int[0];
@@ -128,10 +134,18 @@ final class SpilledSide {
             }
         }
         rowsByKey.forEach((key, rows) -> {
+            if (side.hashesRows()) {
+                loadIfShort(key);
+                return;
+            }
             ColdLists.Chunk chunk = isUnique
                     ? cold.takeByIndex(key, rows.size(), (out, i) -> side.writeIndexKey(batch, rows.get(i), out))
                     : cold.take(key, equalRows(key, batch, rows));
-            link(key, chunk.slots);
+            if (isUnique) {
+                side.addBorrowed(key, chunk.slots);
+            } else {
+                side.addOlder(key, chunk.slots);
+            }
             borrowed.put(key, chunk);
         });
         side.onRetraction(retracted::set);
@@ -167,10 +181,20 @@ final class SpilledSide {
     }
 
     /** Called when the batch is done. */
-    void giveBack() {
+    void giveBack(Batch batch, int[] keys) {
+        staysLong.clear();
+        if (side.hashesRows() && cold.hasAny()) {
+            removeMissed(batch, keys);
+        }
+        missed.clear();
         borrowed.forEach((key, chunk) -> {
             ColdLists.Chunk left = ColdLists.select(chunk, i -> !retracted.get(chunk.slots[i]));
             cold.putBack(key, left);
+            if (chunk.slots.length > 0) {
+                rangeIndex(key)
+                        .ifPresent(
+                                index -> index.changed(chunk.slots.length - left.slots.length, cold.entriesOf(left)));
+            }
             side.drop(key, left.slots);
             if (left.slots.length < chunk.slots.length) {
                 loadIfShort(key);
@@ -178,6 +202,45 @@ final class SpilledSide {
         });
         borrowed.clear();
         retracted.clear();
+    }
+
+    private void removeMissed(Batch batch, int[] keys) {
+        missed.stream()
+                .filter(row -> cold.has(keys[row]))
+                .boxed()
+                .collect(Collectors.groupingBy(row -> keys[row], LinkedHashMap::new, Collectors.toList()))
+                .forEach((key, rows) -> {
+                    new ColdEqualRows(cold.list(key), side.rows().codec()).remove(batch, rows);
+                    rangeIndex(key).ifPresent(index -> index.changed(rows.size(), List.of()));
+                    loadIfShort(key);
+                });
+    }
+
+    /** Rows that expire have none, because nothing would remove their points. */
+    private Optional<ColdRangeIndex> rangeIndex(int key) {
+        RangeIndex ranges = side.ranges();
+        return ranges == null || side.expires() || !cold.has(key)
+                ? Optional.empty()
+                : Optional.of(new ColdRangeIndex(cold.list(key), ranges.condition(), entries -> {
+                    int[] slots = cold.read(entries).slots;
+                    long[] points = ranges.pointsOf(slots);
+                    IntStream.of(slots).forEach(side::release);
+                    return points;
+                }));
+    }
+
+    /**
+     * Some rows of a key.
+     *
+     * @param positions of those on disk; null for all
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Candidates(int key, long @Nullable [] positions, int[] resident) {}
+
+    /** @param boxes where the points of the wanted rows are, if the join has a {@link RangeCondition} */
+    Candidates candidates(int key, Supplier<List<Box>> boxes, int[] resident) {
+        return new Candidates(
+                key, rangeIndex(key).map(index -> index.find(boxes.get())).orElse(null), resident);
     }
 
     /** When the last row of a key expires; Long.MIN_VALUE if it has none. */

@@ -2,14 +2,17 @@ package io.millrace.operators.over;
 
 import io.millrace.data.Batch;
 import io.millrace.data.NotNativeException;
+import io.millrace.dataflow.CostNote;
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.SortOrder;
+import io.millrace.operators.frame.WindowCost;
 import io.millrace.operators.frame.WindowFunctionOperator;
 import io.millrace.plan.OverAggregate;
 import java.util.List;
 import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends aggregates over the rows before each row of its partition: in the order of event time, when the watermark has come
@@ -33,7 +36,7 @@ public final class OverAggregateOperator {
         if (!node.isOverChangingRows()) {
             try {
                 return OverPart.of(node, inputType).stream()
-                        .map(part -> new Factory(part, ttlMillis, expressions).spilling())
+                        .map(part -> new Factory(node, part, ttlMillis, expressions).spilling())
                         .toList();
             } catch (NotNativeException e) {
                 if (node.followsTime()) {
@@ -45,10 +48,12 @@ public final class OverAggregateOperator {
     }
 
     private static final class Factory implements OperatorFactory {
+        private final OverAggregate node;
         private final OverPlan plan;
         private final long ttlMillis;
 
-        Factory(OverPart part, long ttlMillis, ExpressionCompiler expressions) {
+        Factory(OverAggregate node, OverPart part, long ttlMillis, ExpressionCompiler expressions) {
+            this.node = node;
             this.plan = OverPlan.of(part, expressions);
             this.ttlMillis = ttlMillis;
             if (plan.time() == OverPlan.Time.NONE) {
@@ -71,6 +76,11 @@ public final class OverAggregateOperator {
         @Override
         public String stateDescription() {
             return plan.describe();
+        }
+
+        @Override
+        public @Nullable CostNote costNote(CostNote.Context context) {
+            return plan.time() == OverPlan.Time.NONE ? WindowCost.note(node, context) : null;
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.millrace.data.Batch;
 import io.millrace.data.IntColumn;
 import io.millrace.data.LongColumn;
 import io.millrace.data.NotNativeException;
+import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.Output;
@@ -28,6 +29,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
@@ -61,7 +63,7 @@ public final class RankOperator implements Spillable {
     private final Input inputKind;
     private final int[] partition;
     private final int[] primaryKeys;
-    private final int[] allColumns;
+
     private final long constantRankEnd;
     private final int rankEndColumn;
     private final boolean byRank;
@@ -93,12 +95,14 @@ public final class RankOperator implements Spillable {
         this.inputKind = inputKind;
         this.primaryKeys = primaryKeys;
         this.partition = Columns.toArray(node.partition());
-        this.allColumns = IntStream.range(0, types.size()).toArray();
+
         this.constantRankEnd = node.range() instanceof RankRange.Constant constant ? constant.end() : 0;
         this.rankEndColumn = node.range() instanceof RankRange.Variable variable ? variable.endIndex() : -1;
         this.byRank = node.updatesByRank();
         this.keys = new KeyTable(IntStream.of(partition).mapToObj(types::get).toList());
-        this.partitions = new SortedPartitions(types, node.orderBy(), inputKind == Input.APPEND);
+        this.partitions = inputKind == Input.RETRACT
+                ? SortedPartitions.ofAllRows(types, node.orderBy())
+                : new SortedPartitions(types, node.orderBy(), inputKind == Input.APPEND);
         this.ttl = new TimeToLive(StateTtl.millis(node));
         this.changes = new RankChanges(rankStart(node), node.outputRowNumber(), node.generateUpdateBefore());
     }
@@ -147,6 +151,19 @@ public final class RankOperator implements Spillable {
         throw new NotNativeException("a top-N without a strategy");
     }
 
+    private record Factory(String stateDescription, Supplier<Operator> operators) implements OperatorFactory {
+        @Override
+        public Operator create() {
+            return operators.get();
+        }
+
+        /** A row that is retracted and added again comes after its ties. A replay has to find the order that was delivered, also after an upgrade. */
+        @Override
+        public boolean needsEveryChange() {
+            return true;
+        }
+    }
+
     /** SQL leaves the order of ties open, so they do not count as a dependence on arrival. */
     private static OperatorFactory factory(
             String description, Rank node, RowType type, Input input, int[] primaryKeys) {
@@ -154,7 +171,7 @@ public final class RankOperator implements Spillable {
                 || node.orderBy().isEmpty()
                 || node.orderBy().stream()
                         .anyMatch(field -> LogicalTypeChecks.isProctimeAttribute(type.getTypeAt(field.index())));
-        return OperatorFactory.withState(description, () -> new RankOperator(node, type, input, primaryKeys))
+        return new Factory(description, () -> new RankOperator(node, type, input, primaryKeys))
                 .spilling()
                 .emittingResult(!StateTtl.isSet(node))
                 .acceptingResults(!StateTtl.isSet(node) && !dependsOnArrival);
@@ -338,7 +355,7 @@ public final class RankOperator implements Spillable {
     }
 
     private void retractOrAdd(int key, Batch batch, int row, long rankEnd, boolean isAddition) {
-        int index = isAddition ? -1 : partitions.find(key, batch, allColumns, row);
+        int index = isAddition ? -1 : partitions.find(key, batch, row);
         if (isAddition) {
             touch(key, rankEnd);
             partitions.insert(key, batch, row);

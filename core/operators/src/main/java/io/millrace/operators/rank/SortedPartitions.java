@@ -14,6 +14,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.apache.flink.table.types.logical.LogicalType;
 
 /**
@@ -22,13 +23,12 @@ import org.apache.flink.table.types.logical.LogicalType;
  * end.
  */
 final class SortedPartitions {
-    private static final int[] NO_ROWS = {};
+
     private static final int NONE = -1;
 
     private final RowTable rows;
     private final SortOrder order;
-    private int[][] lists = {};
-    private int[] sizes = {};
+    private final PartitionLists lists;
 
     /** Whether nobody reads more than sort keys before {@link #copyRows}, so that other columns are copied only then. */
     private final boolean copiesLater;
@@ -47,9 +47,23 @@ final class SortedPartitions {
      *     can be read, and rows that do not stay are never copied
      */
     SortedPartitions(List<LogicalType> types, List<SortField> orderBy, boolean copiesLater) {
+        this(types, orderBy, copiesLater, PartitionArrays::new);
+    }
+
+    private SortedPartitions(
+            List<LogicalType> types,
+            List<SortField> orderBy,
+            boolean copiesLater,
+            BiFunction<RowTable, SortOrder, PartitionLists> lists) {
         this.copiesLater = copiesLater;
         this.rows = new RowTable(types);
         this.order = new SortOrder(orderBy, rows);
+        this.lists = lists.apply(rows, order);
+    }
+
+    /** For partitions of any size, in which rows can be {@linkplain #find found}. */
+    static SortedPartitions ofAllRows(List<LogicalType> types, List<SortField> orderBy) {
+        return new SortedPartitions(types, orderBy, false, PartitionTrees::new);
     }
 
     RowTable rows() {
@@ -58,10 +72,7 @@ final class SortedPartitions {
 
     /** Makes partitions below {@code limit} usable. */
     void ensureCapacity(int limit) {
-        if (limit > lists.length) {
-            lists = SlotArrays.grow(lists, limit, NO_ROWS);
-            sizes = Arrays.copyOf(sizes, lists.length);
-        }
+        lists.ensureCapacity(limit);
     }
 
     /** The rows that are compared and inserted from now on. */
@@ -70,17 +81,17 @@ final class SortedPartitions {
     }
 
     int size(int partition) {
-        return sizes[partition];
+        return lists.size(partition);
     }
 
     /** The row at an index of the partition's order. */
     int get(int partition, int index) {
-        return lists[partition][index];
+        return lists.get(partition, index);
     }
 
     /** The first {@code count} rows, or all if there are fewer. */
     int[] head(int partition, long count) {
-        return Arrays.copyOf(lists[partition], (int) Math.min(count, sizes[partition]));
+        return lists.head(partition, count);
     }
 
     int compare(int row, int slot) {
@@ -89,23 +100,21 @@ final class SortedPartitions {
 
     /** Whether a row comes before the last one of a partition that has rows. */
     boolean isBeforeLast(int partition, int row) {
-        return order.compare(row, lists[partition][sizes[partition] - 1]) < 0;
+        return order.compare(row, get(partition, size(partition) - 1)) < 0;
     }
 
     /** Puts a copy of a row behind those that it does not come before; returns its slot. */
     int insert(int partition, Batch batch, int row) {
         int slot = newRow(batch, row);
-        int index = behindEquals(partition, row);
-        lists[partition] = SlotArrays.insert(lists[partition], sizes[partition], index, slot);
-        sizes[partition]++;
+        lists.insert(partition, slot, row);
         return slot;
     }
 
     /** Puts a copy of a row in the place of another; returns its slot. */
     int replace(int partition, int index, Batch batch, int row) {
         int slot = newRow(batch, row);
-        remember(lists[partition][index]);
-        lists[partition][index] = slot;
+        remember(get(partition, index));
+        lists.set(partition, index, slot);
         return slot;
     }
 
@@ -154,15 +163,8 @@ final class SortedPartitions {
 
     /** Takes a row out. */
     void remove(int partition, int index) {
-        int[] list = lists[partition];
-        remember(list[index]);
-        int size = --sizes[partition];
-        System.arraycopy(list, index + 1, list, index, size - index);
-        if (size == 0) {
-            lists[partition] = NO_ROWS;
-        } else if (size < list.length / 4) {
-            lists[partition] = Arrays.copyOf(list, list.length / 2);
-        }
+        remember(get(partition, index));
+        lists.remove(partition, index);
     }
 
     /** Nobody has seen a row that comes and goes with the same batch: its slot is free at once. */
@@ -177,41 +179,9 @@ final class SortedPartitions {
         removed[removedCount++] = slot;
     }
 
-    /** Index behind the last row that the row does not come before. */
-    private int behindEquals(int partition, int row) {
-        int[] list = lists[partition];
-        int low = 0;
-        int high = sizes[partition];
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (order.compare(row, list[middle]) < 0) {
-                high = middle;
-            } else {
-                low = middle + 1;
-            }
-        }
-        return low;
-    }
-
-    /** Index of the first row that equals a row of a batch in all columns; -1 if there is none. */
-    int find(int partition, Batch batch, int[] columns, int row) {
-        int[] list = lists[partition];
-        int low = 0;
-        int high = sizes[partition];
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (order.compare(row, list[middle]) > 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        for (int index = low; index < sizes[partition] && order.compare(row, list[index]) == 0; index++) {
-            if (rows.rowEquals(list[index], batch, columns, row)) {
-                return index;
-            }
-        }
-        return -1;
+    /** Index of the first row that equals a row of a batch in all columns; -1 if there is none. Only for those {@link #ofAllRows}. */
+    int find(int partition, Batch batch, int row) {
+        return ((PartitionTrees) lists).find(partition, batch, row);
     }
 
     /** Gives back the slots of all rows taken out so far. */
@@ -226,7 +196,7 @@ final class SortedPartitions {
     void write(int[] partitions, int count, RecordWriter[] records) {
         Members.Out members = new Members.Out();
         for (int i = 0; i < count; i++) {
-            members.addList(lists[partitions[i]], 0, sizes[partitions[i]], records[i]);
+            members.addList(head(partitions[i], Long.MAX_VALUE), 0, size(partitions[i]), records[i]);
         }
         rows.write(members.slots(), members.count(), members.records());
     }
@@ -234,29 +204,29 @@ final class SortedPartitions {
     /** Returns the slots of all rows that were read. */
     int[] read(int[] partitions, int count, RecordReader[] records) {
         Members.In members = new Members.In();
+        int[] sizes = new int[count];
         for (int i = 0; i < count; i++) {
-            sizes[partitions[i]] = records[i].readSize();
-            members.add(partitions[i], records[i], sizes[partitions[i]]);
+            sizes[i] = records[i].readSize();
+            members.add(partitions[i], records[i], sizes[i]);
         }
         int[] read = rows.read(members.records(), members.count());
-        for (int i = 0, from = 0; i < count; from += sizes[partitions[i++]]) {
-            lists[partitions[i]] = Arrays.copyOfRange(read, from, from + sizes[partitions[i]]);
+        for (int i = 0, from = 0; i < count; from += sizes[i++]) {
+            lists.fill(partitions[i], Arrays.copyOfRange(read, from, from + sizes[i]));
         }
         return read;
     }
 
     long sizeBytes() {
-        long bytes = rows.sizeBytes() + newIndexes.sizeBytes();
-        return bytes + SlotArrays.listBytes(lists, rows.size());
+        return rows.sizeBytes() + newIndexes.sizeBytes() + lists.sizeBytes();
     }
 
     /** Bytes: rows, then for each partition below {@code limit} the number of its rows and their slots in order. */
     void snapshot(int limit, DataOutput out) throws IOException {
         rows.snapshot(out);
         for (int partition = 0; partition < limit; partition++) {
-            out.writeInt(sizes[partition]);
-            for (int i = 0; i < sizes[partition]; i++) {
-                out.writeInt(lists[partition][i]);
+            out.writeInt(size(partition));
+            for (int slot : head(partition, Long.MAX_VALUE)) {
+                out.writeInt(slot);
             }
         }
     }
@@ -265,13 +235,11 @@ final class SortedPartitions {
         rows.restore(in);
         ensureCapacity(limit);
         for (int partition = 0; partition < limit; partition++) {
-            int size = in.readInt();
-            int[] list = size == 0 ? NO_ROWS : new int[size];
-            for (int i = 0; i < size; i++) {
+            int[] list = new int[in.readInt()];
+            for (int i = 0; i < list.length; i++) {
                 list[i] = in.readInt();
             }
-            lists[partition] = list;
-            sizes[partition] = size;
+            lists.fill(partition, list);
         }
     }
 }

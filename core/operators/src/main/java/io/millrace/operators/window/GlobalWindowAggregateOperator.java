@@ -1,6 +1,7 @@
 package io.millrace.operators.window;
 
 import io.millrace.data.Batch;
+import io.millrace.dataflow.CostNote;
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.expression.ExpressionCompiler;
@@ -10,6 +11,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
 import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
 
 /** Merges the output of local window aggregates; emits a window once, when time has passed its end. */
 public final class GlobalWindowAggregateOperator extends WindowOperator {
@@ -59,6 +61,11 @@ public final class GlobalWindowAggregateOperator extends WindowOperator {
         @Override
         public String stateDescription() {
             return "by slice and key: " + plan.calls();
+        }
+
+        @Override
+        public @Nullable CostNote costNote(CostNote.Context context) {
+            return SlidingWindow.costNote(plan);
         }
 
         @Override

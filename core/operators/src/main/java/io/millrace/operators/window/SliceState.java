@@ -66,7 +66,8 @@ final class SliceState {
         return entry < 0 ? -1 : cells[entry];
     }
 
-    private int entry(int keySlot) {
+    /** -1 if it has none. */
+    int entry(int keySlot) {
         int[] buckets = table;
         int mask = buckets.length - 1;
         int bucket = bucket(keySlot, mask);

@@ -17,12 +17,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of windows by key, held by slice, and their firing: what all window aggregates share.
  *
  * <p>A window fires by putting out the cells of its slices: as they are where it has one slice, else merged. Hopping
- * windows merge into cells of their own, which they give back; cumulative windows merge slice after slice into their
+ * windows merge into cells of their own, which they give back, or {@linkplain SlidingWindow slide}; cumulative windows merge slice after slice into their
  * first one. Windows fire in the order of their ends, keys within a window in the order in which they came.
  */
 final class SlicedWindows {
@@ -31,6 +32,12 @@ final class SlicedWindows {
     private final WindowPlan plan;
     private final LocalTime localTime;
     private final WindowCells cells;
+    private final @Nullable SlidingWindow sliding;
+    /** Whether keys have come from disk since the last window fired. They may leave again before the next. */
+    private boolean hasLoadedKeys;
+
+    /** While windows slide, no slice fires before this, whatever its own next window says. That spares a visit of each. */
+    private long slidTo = Long.MIN_VALUE;
 
     /** Open slices by ascending end. */
     private final List<SliceState> slices = new ArrayList<>();
@@ -48,6 +55,7 @@ final class SlicedWindows {
         this.plan = plan;
         this.localTime = localTime;
         this.cells = new WindowCells(plan, localTime);
+        this.sliding = SlidingWindow.of(plan, cells);
     }
 
     void open(OperatorContext context) {
@@ -84,6 +92,9 @@ final class SlicedWindows {
             }
             cellOfRow[row] = cells.cell(slice, keySlots[row]);
         }
+        for (int row = 0; sliding != null && row < size; row++) {
+            sliding.noteRow(keySlots[row], sliceEnds[row]);
+        }
         cells.makeRoom();
         return cellOfRow;
     }
@@ -112,6 +123,9 @@ final class SlicedWindows {
     }
 
     private SliceState open(int position, long end, long nextWindowEnd) {
+        if (nextWindowEnd < slidTo) {
+            stopSliding();
+        }
         SliceState slice = new SliceState(end, nextWindowEnd);
         slices.add(position, slice);
         return slice;
@@ -145,10 +159,19 @@ final class SlicedWindows {
      * is that of its end or, once that has fired, the first that has not: so no later slice is due before an earlier one.
      */
     private long nextWindowEnd() {
-        return slices.isEmpty() ? Long.MAX_VALUE : slices.get(0).nextWindowEnd;
+        return slices.isEmpty() ? Long.MAX_VALUE : nextWindowEnd(slices.get(0));
+    }
+
+    private long nextWindowEnd(SliceState slice) {
+        return Math.max(slice.nextWindowEnd, slidTo);
     }
 
     private void fire(long windowEnd, Output output) {
+        if (sliding != null && sliding.isInUse()) {
+            slide(sliding, windowEnd, slices.subList(0, position(windowEnd + 1)), output);
+            return;
+        }
+        stopSliding();
         List<SliceState> parts = new ArrayList<>();
         for (SliceState slice : slices) {
             if (slice.nextWindowEnd != windowEnd) {
@@ -159,6 +182,9 @@ final class SlicedWindows {
         }
         if (plan.isCumulative()) {
             emit(accumulate(windowEnd, parts), windowEnd, output);
+        } else if (sliding != null && !hasLoadedKeys && sliding.pays(parts)) {
+            slide(sliding, windowEnd, parts, output);
+            return;
         } else if (parts.size() == 1) {
             emit(parts.get(0), windowEnd, output);
         } else {
@@ -167,11 +193,20 @@ final class SlicedWindows {
             emit(merged, windowEnd, output);
             cells.release(merged);
         }
+        hasLoadedKeys = false;
         for (SliceState part : parts) {
             part.nextWindowEnd = windowEnd + plan.windows().sliceMillis();
             if (part.nextWindowEnd > plan.lastWindowEnd(part.end)) {
                 close(part);
             }
+        }
+    }
+
+    private void slide(SlidingWindow window, long windowEnd, List<SliceState> parts, Output output) {
+        emit(window.moveTo(windowEnd, parts), windowEnd, output);
+        slidTo = windowEnd + plan.windows().sliceMillis();
+        while (!slices.isEmpty() && plan.lastWindowEnd(slices.get(0).end) < slidTo) {
+            close(slices.get(0));
         }
     }
 
@@ -203,6 +238,9 @@ final class SlicedWindows {
     }
 
     private void close(SliceState slice) {
+        if (sliding != null) {
+            sliding.remove(slice);
+        }
         slices.remove(slice);
         cells.release(slice);
     }
@@ -243,7 +281,7 @@ final class SlicedWindows {
     Timer timer(int keySlot) {
         for (SliceState slice : slices) {
             if (slice.cell(keySlot) >= 0) {
-                return new Timer(localTime.firesAt(slice.nextWindowEnd), slice.end, slice.arrival(keySlot));
+                return new Timer(localTime.firesAt(nextWindowEnd(slice)), slice.end, slice.arrival(keySlot));
             }
         }
         return Timer.NONE;
@@ -254,13 +292,23 @@ final class SlicedWindows {
     }
 
     void read(int[] keys, int count, RecordReader[] records) {
+        stopSliding();
+        hasLoadedKeys = true;
         cells.read(this::slice, keys, count, records);
+    }
+
+    private void stopSliding() {
+        if (sliding != null && slidTo != Long.MIN_VALUE) {
+            sliding.clear();
+            slices.forEach(slice -> slice.nextWindowEnd = nextWindowEnd(slice));
+            slidTo = Long.MIN_VALUE;
+        }
     }
 
     /** Slices stay open in memory while their keys are on disk. */
     void writeProgress(RecordWriter out) {
         out.writeNumber(progressMillis).writeCount(slices.size());
-        slices.forEach(slice -> out.writeNumber(slice.end).writeNumber(slice.nextWindowEnd));
+        slices.forEach(slice -> out.writeNumber(slice.end).writeNumber(nextWindowEnd(slice)));
     }
 
     void readProgress(RecordReader in) {
@@ -275,11 +323,12 @@ final class SlicedWindows {
     }
 
     long sizeBytes() {
-        return cells.sizeBytes(slices);
+        return cells.sizeBytes(slices) + (sliding == null ? 0 : sliding.sizeBytes());
     }
 
     /** Bytes: version, progress, the cells. */
     void snapshot(DataOutput out) throws IOException {
+        stopSliding();
         out.writeByte(VERSION);
         out.writeLong(progressMillis);
         cells.snapshot(slices, out);
@@ -287,6 +336,7 @@ final class SlicedWindows {
 
     /** Writes these windows with the calls of an unused instance. */
     void snapshotAs(SlicedWindows other, List<Integer> oldCalls, DataOutput out) throws IOException {
+        stopSliding();
         out.writeByte(VERSION);
         out.writeLong(progressMillis);
         cells.snapshotAs(slices, other.state(), oldCalls, out);

@@ -1,6 +1,7 @@
 package io.millrace.operators.window;
 
 import io.millrace.data.Batch;
+import io.millrace.dataflow.CostNote;
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.expression.ExpressionCompiler;
@@ -11,6 +12,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.List;
 import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
 
 /** Aggregates rows by key and window; emits a window once, when time has passed its end. */
 public final class WindowAggregateOperator extends WindowOperator {
@@ -45,6 +47,11 @@ public final class WindowAggregateOperator extends WindowOperator {
         @Override
         public String stateDescription() {
             return "by slice and key: " + plan.calls();
+        }
+
+        @Override
+        public @Nullable CostNote costNote(CostNote.Context context) {
+            return SlidingWindow.costNote(plan);
         }
 
         @Override

@@ -114,6 +114,11 @@ record WindowPlan(
         return windows.kind() == Windows.Kind.CUMULATIVE && !isUnshared();
     }
 
+    /** How many slices a hopping window is merged from; 1 for other windows. */
+    long slicesPerHop() {
+        return isUnshared() || isCumulative() ? 1 : windows.windowsPerRow();
+    }
+
     boolean isRowtime() {
         return strategy.isRowtime();
     }

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,7 +45,7 @@ class KdTreeTest {
             }
             long[] minima = random.longs(dimensions, 0, 21).toArray();
             List<Integer> found = new ArrayList<>();
-            tree.find(minima, found::add);
+            tree.find(from(minima), found::add);
             Collections.sort(found);
 
             assertThat(found)
@@ -78,9 +79,13 @@ class KdTreeTest {
             int x = random.nextInt(10 * side);
             int y = random.nextInt(10 * side);
             List<Integer> found = new ArrayList<>();
-            visits += tree.find(new long[] {~x, x, ~y, y}, found::add);
+            visits += tree.find(from(~x, x, ~y, y), found::add);
             assertThat(found).containsExactly(x / 10 * side + y / 10);
         }
         return visits;
+    }
+
+    private static Box from(long... minima) {
+        return new Box(minima, LongStream.of(minima).map(any -> Long.MAX_VALUE).toArray());
     }
 }

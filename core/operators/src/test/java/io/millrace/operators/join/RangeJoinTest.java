@@ -1,7 +1,9 @@
 package io.millrace.operators.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.millrace.data.BytesColumn;
 import io.millrace.data.FailedRow;
 import io.millrace.dataflow.Operator;
 import io.millrace.expression.Compiled;
@@ -14,8 +16,10 @@ import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
+import io.millrace.plan.postgres.TypeKernels;
 import io.millrace.plan.spec.JoinSpec;
 import io.millrace.plan.spec.JoinType;
+import io.millrace.testkit.OperatorHarness;
 import io.millrace.testkit.TestRow;
 import io.millrace.testkit.TestRows;
 import java.math.BigDecimal;
@@ -27,6 +31,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.BooleanType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -107,17 +112,20 @@ class RangeJoinTest {
         return new InputReference(index, PAIR.getTypeAt(index));
     }
 
-    private static Expression comparison(Random random) {
+    private static Expression comparison(Random random, boolean canFail) {
         int left = 1 + random.nextInt(WIDTH - 1);
         int right = WIDTH + (left <= LAST_EXACT_NUMBER ? 1 + random.nextInt(LAST_EXACT_NUMBER) : left);
         // A division fails for some rows, or for some pairs.
-        Expression first = left == 1 && random.nextBoolean()
+        Expression first = canFail && left == 1 && random.nextBoolean()
                 ? call("/", PAIR.getTypeAt(1), column(random.nextBoolean() ? 0 : WIDTH), column(1))
                 : column(left);
         String name = List.of("<", "<=", ">", ">=", "<>").get(random.nextInt(5));
-        return random.nextBoolean()
+        Expression test = random.nextBoolean()
                 ? call(name, new BooleanType(), first, column(right))
                 : call(name, new BooleanType(), column(right), first);
+        return random.nextInt(5) == 0
+                ? call(random.nextBoolean() ? "IS TRUE" : "IS NOT TRUE", new BooleanType(false), test)
+                : test;
     }
 
     private static Object[] row(int id, Random random) {
@@ -154,26 +162,93 @@ class RangeJoinTest {
         return changes;
     }
 
+    private static Join join(Random random, boolean canFail) {
+        JoinType type = List.of(JoinType.values()).get(random.nextInt(JoinType.values().length));
+        Expression condition = call(
+                "AND",
+                new BooleanType(),
+                Stream.generate(() -> comparison(random, canFail))
+                        .limit(2 + random.nextInt(3))
+                        .toArray(Expression[]::new));
+        List<List<Integer>> keys = random.nextInt(3) > 0 ? List.of(List.of(0)) : List.of();
+        return new Join(
+                Nodes.header(type == JoinType.SEMI || type == JoinType.ANTI ? ROW : PAIR),
+                new JoinSpec(type, List.of(), List.of(), List.of(), condition),
+                keys,
+                keys);
+    }
+
+    private static Set<Integer> upsertInputs(Join node, Random random) {
+        return !node.leftUpsertKeys().isEmpty() && random.nextBoolean() ? Set.of(0, 1) : Set.of();
+    }
+
+    @Test
+    void addressesKeepTheirOrder() {
+        List<String> keys = Stream.of(
+                        "0.0.0.0/0",
+                        "9.255.255.255",
+                        "10.0.0.0/8",
+                        "10.0.0.0",
+                        "10.0.0.1",
+                        "255.255.255.255",
+                        "::/0",
+                        "2001:db8::1",
+                        "2001:db8:0:8::",
+                        "ffff:ffff:ffff:ffff::")
+                .map(address -> TypeKernels.sortKey(address, "inet"))
+                .toList();
+        BytesColumn column = (BytesColumn) TestRows.batch(
+                        TestRows.rowType("s STRING"),
+                        keys.stream().map(key -> TestRow.row(key)).toList())
+                .column(0);
+
+        List<Long> coordinates = IntStream.range(0, keys.size())
+                .mapToObj(row -> OrderKeys.ofAddress(column, row))
+                .toList();
+
+        assertThat(keys).isSorted();
+        assertThat(coordinates).isSorted().doesNotContain(OrderKeys.UNORDERED);
+        assertThat(Set.copyOf(coordinates))
+                .as("only a network and its first address share one")
+                .hasSize(keys.size() - 1);
+    }
+
+    @Test
+    void theIndexesOfSpilledListsChangeNothing() {
+        for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS / 2; seed++) {
+            Random random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
+            Join node = join(random, false);
+            Set<Integer> upserts = upsertInputs(node, random);
+            OperatorHarness harness = OperatorHarness.of(
+                            JoinOperator.factory(node, ROW, ROW, upserts, Calls.EXPRESSIONS),
+                            node.outputType(),
+                            ROW,
+                            ROW)
+                    .keepInputOrder();
+            if (!upserts.isEmpty()) {
+                harness.upsertKey(node.outputType().equals(ROW) ? new int[] {0} : new int[] {0, WIDTH});
+            }
+            List<Map<Integer, Object[]>> tables = List.of(new HashMap<>(), new HashMap<>());
+            int larger = random.nextInt(2);
+            for (int step = 0; step < 20; step++) {
+                int input = random.nextInt(2);
+                harness.rows(
+                        input, changes(tables.get(input), input == larger ? 70 : 6, upserts.contains(input), random));
+            }
+            assertThatCode(() -> harness.verifyEvictions(1))
+                    .as("seed %s: %s", seed, node.join())
+                    .doesNotThrowAnyException();
+        }
+    }
+
     @Test
     void anIndexChangesOnlyTheNumberOfCandidates() {
         long withIndex = 0;
         long without = 0;
         for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             Random random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
-            JoinType type = List.of(JoinType.values()).get(random.nextInt(JoinType.values().length));
-            Expression condition = call(
-                    "AND",
-                    new BooleanType(),
-                    Stream.generate(() -> comparison(random))
-                            .limit(2 + random.nextInt(3))
-                            .toArray(Expression[]::new));
-            List<List<Integer>> keys = random.nextInt(3) > 0 ? List.of(List.of(0)) : List.of();
-            Set<Integer> upserts = !keys.isEmpty() && random.nextBoolean() ? Set.of(0, 1) : Set.of();
-            Join node = new Join(
-                    Nodes.header(type == JoinType.SEMI || type == JoinType.ANTI ? ROW : PAIR),
-                    new JoinSpec(type, List.of(), List.of(), List.of(), condition),
-                    keys,
-                    keys);
+            Join node = join(random, true);
+            Set<Integer> upserts = upsertInputs(node, random);
             List<Map<Integer, Object[]>> tables = List.of(new HashMap<>(), new HashMap<>());
             int larger = random.nextInt(2);
             try (Recording indexed = new Recording(node, upserts, true);
@@ -186,10 +261,10 @@ class RangeJoinTest {
                     scanning.process(input, rows);
 
                     assertThat(indexed.changes)
-                            .as("seed %s: %s %s", seed, type, condition)
+                            .as("seed %s: %s", seed, node.join())
                             .isEqualTo(scanning.changes);
                     assertThat(indexed.failures)
-                            .as("seed %s: %s %s", seed, type, condition)
+                            .as("seed %s: %s", seed, node.join())
                             .isEqualTo(scanning.failures);
                 }
                 withIndex += indexed.candidates;

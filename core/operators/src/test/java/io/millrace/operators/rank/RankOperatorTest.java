@@ -22,6 +22,7 @@ import io.millrace.testkit.TestRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.Test;
 
@@ -283,6 +284,29 @@ class RankOperatorTest {
     }
 
     /** Random changes, also of equal rows, against a table sorted anew. */
+    @Test
+    void aRetractionAmongManyTiesTakesTheFirstEqualRow() {
+        Random random = new Random(0);
+        List<Object[]> rows = new ArrayList<>();
+        OperatorHarness harness = harness(1, 60, RETRACT, true).keepInputOrder().seeds(2);
+        for (int size : new int[] {150, 100, 130, 0, 120, 70}) {
+            while (rows.size() < size) {
+                rows.add(new Object[] {"a", "v" + random.nextInt(60), 1L});
+                harness.rows(insert(rows.get(rows.size() - 1)));
+            }
+            while (rows.size() > size) {
+                Object[] retracted = rows.get(random.nextInt(rows.size()));
+                rows.remove(rows.stream().map(row -> row[1]).toList().indexOf(retracted[1]));
+                harness.rows(delete(retracted));
+            }
+        }
+
+        harness.table(IntStream.range(0, 60)
+                        .mapToObj(i -> row("a", rows.get(i)[1], 1L, i + 1L))
+                        .toArray(TestRow[]::new))
+                .verify();
+    }
+
     @Test
     void randomRetractionsGiveTheSameTableAsSorting() {
         Random random = new Random(7);

@@ -1,5 +1,7 @@
 package io.millrace.planner.text;
 
+import io.millrace.plan.GlobalGroupAggregate;
+import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.PlanNode;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +23,7 @@ public final class NodePlaces {
             clause("rank|deduplicate", "a top-N", "ROW_NUMBER RANK DENSE_RANK LIMIT"),
             clause("sort|limit", "ORDER BY or LIMIT", "ORDER LIMIT"),
             clause("temporal-join|lookup-join", "a join with FOR SYSTEM_TIME AS OF", "SYSTEM_TIME"),
-            clause("join", "a join", "JOIN EXISTS IN"),
+            clause("join", "a join", "JOIN EXISTS IN INTERSECT EXCEPT"),
             clause("window", "a time window", "TUMBLE HOP CUMULATE SESSION"),
             clause("aggregate|expand", "an aggregate", "GROUP DISTINCT"),
             clause("correlate", "a table function", "UNNEST LATERAL"),
@@ -35,6 +37,13 @@ public final class NodePlaces {
             Set.of("WITH", "NOT", "NULL", "INT", "STRING", "GROUP", "ORDER", "OVER", "RECURSIVE", "ROW", "ALL");
 
     private NodePlaces() {}
+
+    /** Where a node is that has no clause of its own: a join of a list of tables or of a subquery, or an aggregate without groups. */
+    private static Set<String> otherWords(PlanNode node) {
+        return node.inputs().size() > 1
+                ? Set.of("WHERE", "HAVING", "FROM")
+                : node instanceof GroupAggregate || node instanceof GlobalGroupAggregate ? Set.of("SELECT") : Set.of();
+    }
 
     private static Clause clause(String type, String name, String words) {
         return new Clause(Pattern.compile(type), name, Set.of(words.split(" ")));
@@ -69,7 +78,7 @@ public final class NodePlaces {
         boolean isAboutFunction = reason.contains("function ");
         for (Set<String> words : isAboutFunction
                 ? List.of(named, clause(node).words())
-                : List.of(clause(node).words(), named)) {
+                : List.of(clause(node).words(), named, otherWords(node))) {
             for (SqlStatement query : queries) {
                 SqlPosition place = new QueryText(query, definitions).find(words, names);
                 if (!place.equals(query.position())) {
@@ -78,5 +87,19 @@ public final class NodePlaces {
             }
         }
         return queries.get(0).position();
+    }
+
+    /** The place of a node's clause; that of the first query if it has none of its own. */
+    public static SqlPosition find(PlanNode node, List<SqlStatement> queries, List<SqlStatement> definitions) {
+        return find(node, "", queries, definitions);
+    }
+
+    /** The statements of a file as it is written, without the values of variables; none if it cannot be read so. */
+    public static List<SqlStatement> statementsOf(SqlFile file, SqlDialect dialect) {
+        try {
+            return new StatementSplitter(new SourceText(file, file.text(), List.of()), dialect).split();
+        } catch (SqlError e) {
+            return List.of();
+        }
     }
 }

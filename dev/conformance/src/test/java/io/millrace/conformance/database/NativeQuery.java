@@ -235,7 +235,7 @@ final class NativeQuery {
     }
 
     /** What a plan reads from a table. */
-    private static final class Scan implements StreamRun.FedTable {
+    static final class Scan implements StreamRun.FedTable {
         private final InputTable table;
         private final RowType type;
         private final int[] columns;
@@ -275,7 +275,7 @@ final class NativeQuery {
         }
     }
 
-    private static final class Tables extends StreamRun.QueryTables {
+    static final class Tables extends StreamRun.QueryTables {
         private final Collection<InputTable> inputs;
 
         Tables(Collection<InputTable> inputs) {

@@ -7,6 +7,10 @@ import io.millrace.engine.graph.GraphEdge;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.NodeCounters;
 import io.millrace.engine.run.SplitCounters;
+import io.millrace.plan.ChangelogNormalize;
+import io.millrace.plan.Plan;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.SqlPosition;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,11 +39,36 @@ final class GraphView {
     private final Graph graph;
     private final NodeLabels labels;
     private final EventTimes times;
+    private final Plan plan;
 
-    GraphView(Graph graph, NodeLabels labels, EventTimes times) {
+    // Guarded by this.
+    private PlannedScript script;
+    private @Nullable ScriptPlaces places;
+
+    GraphView(Graph graph, Plan plan, PlannedScript script, EventTimes times) {
         this.times = times;
         this.graph = graph;
-        this.labels = labels;
+        this.plan = plan;
+        this.script = script;
+        this.labels = new NodeLabels(plan);
+    }
+
+    /** Its statements may have moved within their files. A script with other statements is ignored. */
+    synchronized void follow(PlannedScript newest) {
+        if (newest.sql().equals(script.sql()) && !newest.files().equals(script.files())) {
+            script = newest;
+            places = null;
+        }
+    }
+
+    private synchronized @Nullable String place(GraphNode node) {
+        if (!(node instanceof GraphNode.OperatorNode) || plan.node(node.planNodeId()) instanceof ChangelogNormalize) {
+            return null;
+        }
+        if (places == null) {
+            places = new ScriptPlaces(plan, script);
+        }
+        return places.of(node.planNodeId()).map(SqlPosition::toString).orElse(null);
     }
 
     private boolean isShown(int node) {
@@ -65,7 +94,9 @@ final class GraphView {
                         times.of(node, own.watermarkMillis()),
                         includesEventsSinceMillis(node),
                         node instanceof GraphNode.SinkNode sink ? leftOutRows.getOrDefault(sink.table(), 0L) : 0,
-                        commitPath(node)));
+                        commitPath(node),
+                        cpuNanos(node, counters) / 1e9,
+                        place(node)));
             }
         }
         return nodes;
@@ -99,6 +130,17 @@ final class GraphView {
             }
         }
         return late;
+    }
+
+    /** With that of the nodes on its edges. One that has several readers counts for the first. */
+    private long cpuNanos(GraphNode node, List<NodeCounters> counters) {
+        long nanos = counters.get(node.index()).cpuNanos();
+        for (GraphEdge edge : node.inputs()) {
+            if (!isShown(edge.from()) && graph.outputs(edge.from()).get(0).equals(edge)) {
+                nanos += cpuNanos(graph.nodes().get(edge.from()), counters);
+            }
+        }
+        return nanos;
     }
 
     /** Edges between shown nodes; their rows are those that arrive. */

@@ -35,8 +35,7 @@ public final class JobPipelineView {
         Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
         try (GraphCompiler compiler =
                 ScriptGraphs.prepare(script, Map.of(), plan, functions, ScriptGraphs.connectors(userClasses))) {
-            this.view =
-                    new GraphView(graph, new NodeLabels(compiler.plan()), new EventTimes(plan, script.configuration()));
+            this.view = new GraphView(graph, compiler.plan(), script, new EventTimes(plan, script.configuration()));
         }
     }
 

@@ -12,6 +12,7 @@ import io.millrace.engine.run.NodeCounters;
 import io.millrace.engine.run.PipelineCounters;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.Resumed;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.time.Duration;
@@ -100,6 +101,11 @@ final class NativeRun implements RunningPipeline {
                 counters.epochs(),
                 latency == null ? null : (double) latency.p50Millis(),
                 latency == null ? null : (double) latency.p99Millis());
+    }
+
+    @Override
+    public void follow(PlannedScript script) {
+        view.follow(script);
     }
 
     @Override

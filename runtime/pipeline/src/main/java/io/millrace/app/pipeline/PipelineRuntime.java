@@ -122,6 +122,11 @@ public final class PipelineRuntime implements AutoCloseable {
         return starter.coverage(script);
     }
 
+    /** See {@link PipelineStarter#costs}. */
+    public List<OperatorCost> costs(PlannedScript script) {
+        return starter.costs(script);
+    }
+
     /**
      * Which state of one version the next can take; null unless both run natively and the next resumes. It is null too if one of them
      * cannot be compiled here, as when a secret that it names is gone.

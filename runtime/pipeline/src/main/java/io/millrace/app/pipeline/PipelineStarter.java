@@ -77,6 +77,24 @@ public final class PipelineStarter {
         return compiled(script).coverage();
     }
 
+    /** The operators whose work for one change grows with their input; none for a script that Flink runs. */
+    public List<OperatorCost> costs(PlannedScript script) {
+        FunctionClasses functions = functions(script);
+        Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
+        try (GraphCompiler compiler = prepare(script, plan, functions)) {
+            if (!compiler.coverage().stream().allMatch(NodeCoverage::isNative)) {
+                return List.of();
+            }
+            Graph graph = compiler.link();
+            graph.close();
+            ScriptPlaces places = new ScriptPlaces(compiler.plan(), script);
+            return compiler.costNotes(graph).entrySet().stream()
+                    .map(each -> new OperatorCost(
+                            each.getKey(), places.of(each.getKey()).orElse(null), each.getValue()))
+                    .toList();
+        }
+    }
+
     /** Closed, so it only tells what the engine makes of the plan. */
     GraphCompiler compiled(PlannedScript script) {
         FunctionClasses functions = functions(script);
@@ -152,8 +170,8 @@ public final class PipelineStarter {
                         .withMiniBatch(MiniBatch.of(plan, Configuration.fromMap(script.configuration())))
                         .withAlignment(place.alignment())
                         .withState(states == null ? null : openState(name, script, graph, states, place));
-                GraphView view = new GraphView(
-                        graph, new NodeLabels(compiler.plan()), new EventTimes(plan, script.configuration()));
+                GraphView view =
+                        new GraphView(graph, compiler.plan(), script, new EventTimes(plan, script.configuration()));
                 return new NativeRun(name, graph, view, ScriptGraphs.alertTables(script), settings);
             }
         }

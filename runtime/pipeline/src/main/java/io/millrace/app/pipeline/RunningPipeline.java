@@ -1,6 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.engine.run.Resumed;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.Map;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** A pipeline that runs, on either engine. */
 public interface RunningPipeline extends AutoCloseable {
     PipelineStatus status();
+
+    /** Its files have been planned again. If they have the same statements, {@link #status} shows their new places. */
+    default void follow(PlannedScript script) {}
 
     /** Cheaper than {@link #status}. */
     default Freshness freshness() {

@@ -1,6 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.engine.run.Resumed;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.Map;
@@ -37,6 +38,11 @@ public final class WarmingRun implements RunningPipeline {
     @Override
     public boolean isShown() {
         return !isWarmUp && run.isShown();
+    }
+
+    @Override
+    public void follow(PlannedScript script) {
+        run.follow(script);
     }
 
     @Override

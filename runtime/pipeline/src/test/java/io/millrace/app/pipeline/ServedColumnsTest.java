@@ -22,6 +22,7 @@ import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableChange;
+import io.millrace.serve.table.TableChange.Operation;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableQuery;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A table that takes columns against one that takes the records which the {@code served} connector's encoder makes of them. */
 class ServedColumnsTest implements TableTopics {
@@ -117,6 +119,28 @@ class ServedColumnsTest implements TableTopics {
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + seed, e);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRowThatIsWrittenAgainIsNoChange(boolean isSpilled) throws IOException {
+        try (Pair pair = new Pair(1, row("k BIGINT, v INT, w STRING"), List.of("k"), "", false)) {
+            for (int round = 0; round < 2; round++) {
+                BatchBuilder rows = new BatchBuilder(pair.type);
+                rows.append(GenericRowData.of(1L, 7, null));
+                rows.append(GenericRowData.of(2L, 7 + round, null));
+                pair.applyColumns(pair.changes(rows.build()));
+                if (isSpilled && round == 0) {
+                    pair.actual.memory().spillTo(new TableFolder(folder, pair.actual.codec()), new MemoryBudget(1));
+                    pair.actual.memory().maintain();
+                }
+            }
+
+            pair.compare();
+            assertThat(pair.actual.listen(change -> {}, FIRST_SEQUENCE).missed())
+                    .extracting(TableChange::operation)
+                    .containsExactly(Operation.INSERT, Operation.INSERT, Operation.UPDATE);
         }
     }
 

@@ -80,6 +80,10 @@ final class SupervisorDriver {
         }
         state = step.state();
         last = state.isOpen() || !state.isPipeline() ? null : last;
+        PlannedScript script = state.script();
+        if (main != null && script != null) {
+            main.follow(script);
+        }
         view = new SupervisorView(state, false, main, next, last);
         return state.pending();
     }

@@ -304,6 +304,8 @@ public record PipelineStatus(
      * @param includesEventsSinceMillis null unless it is a source that was not read from its beginning
      * @param leftOutRows of a sink, how many rows an error leaves out of its table at present
      * @param commitPath null unless it is the sink of a served table, and has resumed
+     * @param cpuSeconds what it has used in epochs, with the projections and filters before it; null on Flink's operators
+     * @param place of an operator, its clause as {@code file:line:column}
      */
     public record Node(
             String id,
@@ -319,7 +321,9 @@ public record PipelineStatus(
             @Nullable EventTime eventTime,
             @Nullable Long includesEventsSinceMillis,
             long leftOutRows,
-            @Nullable CommitPath commitPath) {
+            @Nullable CommitPath commitPath,
+            @Nullable Double cpuSeconds,
+            @Nullable String place) {
         /** One that does not wait for the watermark, as far as is known. */
         public Node(
                 String id,
@@ -345,6 +349,8 @@ public record PipelineStatus(
                     null,
                     null,
                     0,
+                    null,
+                    null,
                     null);
         }
     }

@@ -77,7 +77,9 @@ public record PipelineView(
             long lateRows,
             long stateRows,
             long stateBytes,
-            PipelineStatus.@Nullable EventTime eventTime) {}
+            PipelineStatus.@Nullable EventTime eventTime,
+            @Nullable Double cpuSeconds,
+            @Nullable String place) {}
 
     public record EdgeView(String from, String to, long rows, double rowsPerSecond) {}
 
@@ -127,7 +129,9 @@ public record PipelineView(
                     node.lateRows(),
                     node.stateRows(),
                     node.stateBytes(),
-                    node.eventTime()));
+                    node.eventTime(),
+                    node.cpuSeconds(),
+                    node.place()));
             lateRows += node.lateRows();
             if (node.kind() == PipelineStatus.Kind.SOURCE) {
                 rowsIn += node.rowsOut();

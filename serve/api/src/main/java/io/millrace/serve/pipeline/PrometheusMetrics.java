@@ -168,6 +168,14 @@ public final class PrometheusMetrics {
         counter("millrace.node.late.rows", "Rows that a node dropped as late", tags, node.lateRows());
         gauge("millrace.node.state.rows", "Rows that a node holds", tags, (double) node.stateRows());
         gauge("millrace.node.state.bytes", "Bytes of state that a node holds", tags, (double) node.stateBytes());
+        Double cpuSeconds = node.cpuSeconds();
+        if (cpuSeconds != null) {
+            counter("millrace.node.cpu.seconds", "CPU time that a node used in epochs", tags, cpuSeconds);
+        }
+        String place = node.place();
+        if (place != null) {
+            gauge("millrace.node.info", "Always 1, with the place of a node in the SQL", tags.and("place", place), 1.0);
+        }
     }
 
     private void recordSplit(Tags pipeline, PipelineView.SplitView split) {
@@ -218,8 +226,12 @@ public final class PrometheusMetrics {
     }
 
     private void counter(String name, String help, Tags tags, long value) {
+        counter(name, help, tags, (double) value);
+    }
+
+    private void counter(String name, String help, Tags tags, double value) {
         Series one = series(name, tags);
-        one.value = (double) value;
+        one.value = value;
         if (one.meter == null) {
             one.meter = FunctionCounter.builder(name, one, it -> it.value)
                     .description(help)

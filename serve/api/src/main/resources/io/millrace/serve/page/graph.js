@@ -3,6 +3,7 @@
 import { addOverview, shownPipeline } from "./store.js";
 import { bytes, command, count, duration, element, operatorName, rate, setText, short, svg, uptime } from "./format.js";
 import { edgeKey, layout } from "./layout.js";
+import { grid, redraw } from "./widgets.js";
 import { zoomable } from "./zoom.js";
 
 const MARGIN = 14;
@@ -14,6 +15,8 @@ const WIDEST = 1500;
 const nameOf = (node) => (node.kind === "source" || node.kind === "sink" ? node.name : operatorName(node.title));
 export const ICONS = { source: "M-4 -4h8v8h-8z", view: "M-5 0q5 -6 10 0q-5 6 -10 0z", folder: "M-5 -4h4l1 2h5v6h-10z", operator: "M0 -5L5 0L0 5L-5 0z", sink: "M-5 0h10M1 -4l4 4l-4 4", table: "M-5 -4h10M-5 0h10M-5 4h10" };
 const KIND_WORDS = { source: "source", operator: "operator", sink: "sink" };
+const COLUMNS = [{ name: "Operator" }, { name: "Place in the SQL" }, ...["CPU time", "Rows in", "Rows out"].map((name) => ({ name, number: true }))];
+const cpuOf = (node) => duration(1000 * node.cpuSeconds).join(" ");
 
 export function mountGraph() {
   const host = document.getElementById("graph");
@@ -22,6 +25,7 @@ export function mountGraph() {
   addOverview((state) => {
     if (!state.status) return;
     const pipeline = shownPipeline();
+    listOperators(pipeline?.nodes.filter((node) => typeof node.cpuSeconds === "number") ?? []);
     if (!pipeline) {
       if (drawn !== "empty") host.replaceChildren(empty());
       drawn = "empty";
@@ -36,6 +40,13 @@ export function mountGraph() {
     refresh(drawn, pipeline);
     setText(note, pipeline.note ?? [`${pipeline.nodes.length} nodes`, `up ${uptime(pipeline.uptimeMillis)}`, ...lasting(pipeline, state.status.atMillis)].join(" · "));
   });
+}
+
+function listOperators(nodes) {
+  const host = document.getElementById("operators");
+  host.hidden = !nodes.length;
+  const rows = [...nodes].sort((one, other) => other.cpuSeconds - one.cpuSeconds).map((node) => [nameOf(node), node.place ?? KIND_WORDS[node.kind], cpuOf(node), count(node.rowsIn), count(node.rowsOut)]);
+  redraw(host.lastChild, grid("Operators", COLUMNS, rows));
 }
 
 /** What there is to go on from after a restart, and how often that was needed. */
@@ -116,7 +127,7 @@ function refresh(drawn, pipeline) {
       box.late.firstChild.setAttribute("width", width);
       box.late.firstChild.setAttribute("x", -width);
     }
-    const words = `${nameOf(node)}: ${KIND_WORDS[node.kind]}, ${node.native ? "native" : "on Flink"}, ${count(node.rowsIn)} rows in, ${count(node.rowsOut)} out, ${count(node.lateRows)} late, ${count(node.stateRows)} rows of state (${bytes(node.stateBytes)})`;
+    const words = `${nameOf(node)}: ${KIND_WORDS[node.kind]}, ${node.native ? "native" : "on Flink"}, ${count(node.rowsIn)} rows in, ${count(node.rowsOut)} out, ${count(node.lateRows)} late, ${count(node.stateRows)} rows of state (${bytes(node.stateBytes)})${typeof node.cpuSeconds === "number" ? `, ${cpuOf(node)} of CPU time` : ""}${node.place ? `, at ${node.place}` : ""}`;
     setText(box.title, words);
     box.root.setAttribute("aria-label", words);
   }

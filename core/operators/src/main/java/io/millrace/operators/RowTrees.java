@@ -1,6 +1,5 @@
-package io.millrace.operators.frame;
+package io.millrace.operators;
 
-import io.millrace.operators.SlotArrays;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
@@ -8,11 +7,11 @@ import java.util.function.IntPredicate;
  * Sequences of rows as weight-balanced trees, in which a row is found by its position in logarithmic time. A node is the slot of its row,
  * and a tree is known by its root.
  */
-final class RowTrees {
-    static final int NONE = -1;
+public final class RowTrees {
+    public static final int NONE = -1;
 
     /** Nothing may be cached about a subtree with fewer rows. */
-    static final int MIN_CACHED_ROWS = 16;
+    public static final int MIN_CACHED_ROWS = 16;
 
     /** The only integer parameters that keep such a tree balanced (Hirai and Yamamoto, 2011). */
     private static final int DELTA = 3;
@@ -26,28 +25,28 @@ final class RowTrees {
     private int[] sizes = {};
 
     /** Receives a range of rows in their order, in as few pieces as possible. */
-    interface Visitor {
+    public interface Visitor {
         void row(int row);
 
         void subtree(int node);
     }
 
     /** @param invalidate is told each node with {@link #MIN_CACHED_ROWS} whose subtree changes */
-    RowTrees(IntConsumer invalidate) {
+    public RowTrees(IntConsumer invalidate) {
         this.invalidate = invalidate;
     }
 
-    void ensureCapacity(int slots) {
+    public void ensureCapacity(int slots) {
         lefts = SlotArrays.grow(lefts, slots, NONE);
         rights = SlotArrays.grow(rights, slots, NONE);
         sizes = SlotArrays.grow(sizes, slots, 0);
     }
 
-    int size(int node) {
+    public int size(int node) {
         return node == NONE ? 0 : sizes[node];
     }
 
-    int rowAt(int root, int position) {
+    public int rowAt(int root, int position) {
         int node = root;
         for (int left = position; left != size(lefts[node]); ) {
             if (left < size(lefts[node])) {
@@ -61,7 +60,7 @@ final class RowTrees {
     }
 
     /** How many rows meet a condition that holds for the first rows only. */
-    int countWhile(int root, IntPredicate condition) {
+    public int countWhile(int root, IntPredicate condition) {
         int count = 0;
         for (int node = root; node != NONE; ) {
             if (condition.test(node)) {
@@ -75,7 +74,7 @@ final class RowTrees {
     }
 
     /** The rows at the positions {@code [from, to)}. */
-    int[] rows(int root, int from, int to) {
+    public int[] rows(int root, int from, int to) {
         int[] rows = new int[to - from];
         collect(root, -from, rows);
         return rows;
@@ -95,7 +94,7 @@ final class RowTrees {
     }
 
     /** Visits the positions {@code [from, to)} of a subtree; whole subtrees of {@code minRows} or more are not entered. */
-    void visit(int node, int from, int to, int minRows, Visitor visitor) {
+    public void visit(int node, int from, int to, int minRows, Visitor visitor) {
         if (node == NONE || to <= 0 || from >= sizes[node]) {
             return;
         }
@@ -107,7 +106,7 @@ final class RowTrees {
     }
 
     /** Visits a whole subtree, but not in one piece. */
-    void visitParts(int node, int minRows, Visitor visitor) {
+    public void visitParts(int node, int minRows, Visitor visitor) {
         visitParts(node, 0, sizes[node], minRows, visitor);
     }
 
@@ -121,7 +120,7 @@ final class RowTrees {
     }
 
     /** Returns the root of a new tree of {@code rows[from..to)}. */
-    int build(int[] rows, int from, int to) {
+    public int build(int[] rows, int from, int to) {
         if (from == to) {
             return NONE;
         }
@@ -130,7 +129,7 @@ final class RowTrees {
     }
 
     /** Inserts a row after those that meet a condition, as in {@link #countWhile}. Returns the new root. */
-    int insert(int node, int row, IntPredicate isBefore) {
+    public int insert(int node, int row, IntPredicate isBefore) {
         if (node == NONE) {
             return link(row, NONE, NONE);
         }
@@ -140,7 +139,7 @@ final class RowTrees {
     }
 
     /** Returns the new root. */
-    int remove(int node, int position) {
+    public int remove(int node, int position) {
         int left = lefts[node];
         int right = rights[node];
         if (position < size(left)) {
@@ -157,7 +156,7 @@ final class RowTrees {
     }
 
     /** Makes a node a tree of its own. Its parent must no longer be used as it is. */
-    void detach(int node) {
+    public void detach(int node) {
         link(node, NONE, NONE);
     }
 
@@ -194,7 +193,7 @@ final class RowTrees {
         return node;
     }
 
-    long sizeBytes() {
+    public long sizeBytes() {
         return 3L * Integer.BYTES * sizes.length;
     }
 }

@@ -1,0 +1,46 @@
+package io.millrace.engine.run;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Divides the CPU time of one {@link Task} among its operators, which call each other. The thread's CPU clock costs a system call, so it is only read after
+ * a long interval. A short one is taken to be all CPU time.
+ */
+final class OperatorTimer {
+    private static final long LONG_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+    private static final LongSupplier THREAD_CPU =
+            THREADS.isCurrentThreadCpuTimeSupported() ? THREADS::getCurrentThreadCpuTime : System::nanoTime;
+
+    private final LongSupplier wallClock;
+    private final LongSupplier cpuClock;
+    private long wallNanos;
+    private long cpuNanos;
+
+    /** For the calling thread. */
+    OperatorTimer() {
+        this(System::nanoTime, THREAD_CPU);
+    }
+
+    OperatorTimer(LongSupplier wallClock, LongSupplier cpuClock) {
+        this.wallClock = wallClock;
+        this.cpuClock = cpuClock;
+        this.cpuNanos = cpuClock.getAsLong();
+        this.wallNanos = wallClock.getAsLong();
+    }
+
+    /** The CPU time since the last call. */
+    long lap() {
+        long now = wallClock.getAsLong();
+        long used = now - wallNanos;
+        if (used > LONG_NANOS) {
+            used = Math.max(0, Math.min(used, cpuClock.getAsLong() - cpuNanos));
+        }
+        wallNanos = now;
+        cpuNanos += used;
+        return used;
+    }
+}

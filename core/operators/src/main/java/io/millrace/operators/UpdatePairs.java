@@ -1,0 +1,86 @@
+package io.millrace.operators;
+
+import io.millrace.data.Batch;
+import io.millrace.data.BooleanColumn;
+import io.millrace.data.BytesColumn;
+import io.millrace.data.Column;
+import io.millrace.data.DoubleColumn;
+import io.millrace.data.FloatColumn;
+import io.millrace.data.IntColumn;
+import io.millrace.data.LongColumn;
+import io.millrace.data.ObjectColumn;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Objects;
+import org.apache.flink.table.data.DecimalData;
+import org.apache.flink.table.data.TimestampData;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the two rows of an update, where one follows the other in a batch. */
+public final class UpdatePairs {
+    private UpdatePairs() {}
+
+    /** Whether a row is the old one of an update, and the next row the new one. */
+    public static boolean beginsAt(Batch batch, int row) {
+        return batch.rowKind(row) == Batch.UPDATE_BEFORE
+                && row + 1 < batch.size()
+                && batch.rowKind(row + 1) == Batch.UPDATE_AFTER;
+    }
+
+    /** Whether a row and the next one have the same value. Arrays, maps and rows always count as changed. */
+    public static boolean isUnchanged(Column column, int row) {
+        int next = row + 1;
+        if (column.isNull(row) || column.isNull(next)) {
+            return column.isNull(row) && column.isNull(next);
+        } else if (column instanceof LongColumn longs) {
+            return longs.get(row) == longs.get(next);
+        } else if (column instanceof IntColumn ints) {
+            return ints.get(row) == ints.get(next);
+        } else if (column instanceof BytesColumn texts) {
+            return Arrays.equals(
+                    texts.bytes(),
+                    texts.start(row),
+                    texts.start(row) + texts.length(row),
+                    texts.bytes(),
+                    texts.start(next),
+                    texts.start(next) + texts.length(next));
+        } else if (column instanceof BooleanColumn flags) {
+            return flags.get(row) == flags.get(next);
+        } else if (column instanceof DoubleColumn doubles) {
+            return Double.compare(doubles.get(row), doubles.get(next)) == 0;
+        } else if (column instanceof FloatColumn floats) {
+            return Float.compare(floats.get(row), floats.get(next)) == 0;
+        } else if (column instanceof ObjectColumn objects) {
+            Object value = objects.get(row);
+            return (value instanceof DecimalData || value instanceof TimestampData)
+                    && Objects.equals(value, objects.get(next));
+        }
+        return false;
+    }
+
+    /** Drops the updates that change nothing, as a projection makes them. Null if no row is left. */
+    public static @Nullable Batch withoutUnchanged(Batch batch) {
+        BitSet dropped = null;
+        for (int row = 0; batch.rowKinds() != null && row < batch.size(); row++) {
+            if (beginsAt(batch, row) && isUnchanged(batch, row)) {
+                dropped = dropped == null ? new BitSet() : dropped;
+                dropped.set(row, row + 2);
+            }
+        }
+        if (dropped == null) {
+            return batch;
+        }
+        dropped.flip(0, batch.size());
+        int[] kept = dropped.stream().toArray();
+        return kept.length == 0 ? null : batch.gather(kept, kept.length);
+    }
+
+    /** Keys tend to come first, so it begins with the last column. */
+    private static boolean isUnchanged(Batch batch, int row) {
+        int column = batch.columnCount() - 1;
+        while (column >= 0 && isUnchanged(batch.column(column), row)) {
+            column--;
+        }
+        return column < 0;
+    }
+}

@@ -1,0 +1,64 @@
+package io.millrace.app.pipeline;
+
+import io.millrace.plan.Plan;
+import io.millrace.plan.PlanNode;
+import io.millrace.plan.Sink;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.NodePlaces;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlPosition;
+import io.millrace.planner.text.SqlStatement;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the nodes of a plan in the files of a script. The plan may be one that was stored for an earlier text. Not thread-safe. */
+final class ScriptPlaces {
+    private final Plan plan;
+    private final PlannedScript script;
+    private final List<SqlStatement> statements;
+    private final Map<Integer, Optional<SqlPosition>> found = new HashMap<>();
+
+    ScriptPlaces(Plan plan, PlannedScript script) {
+        this.plan = plan;
+        this.script = script;
+        SqlDialect dialect = script.sql().contains(SqlDialect.MARK) ? SqlDialect.POSTGRES : SqlDialect.FLINK;
+        this.statements = script.files().stream()
+                .flatMap(file -> NodePlaces.statementsOf(file, dialect).stream())
+                .toList();
+    }
+
+    /** Empty for a script without an insert. */
+    Optional<SqlPosition> of(int planNodeId) {
+        return found.computeIfAbsent(planNodeId, id -> find(plan.node(id)));
+    }
+
+    private Optional<SqlPosition> find(PlanNode node) {
+        List<String> tables = plan.roots().stream()
+                .filter(root -> plan.upstream(root).stream().anyMatch(each -> each.id() == node.id()))
+                .flatMap(root -> Stream.ofNullable(
+                        root instanceof Sink sink ? sink.sink().table().identifier() : null))
+                .map(table -> String.join(".", table.toList()))
+                .toList();
+        Optional<SqlPosition> insert = script.inserts().stream()
+                .filter(each -> tables.contains(each.target()))
+                .findFirst()
+                .or(() -> script.inserts().stream().findFirst())
+                .map(PlannedScript.Insert::position);
+        return insert.map(start -> statementAt(start)
+                .map(query -> NodePlaces.find(node, List.of(query), statements))
+                .orElse(start));
+    }
+
+    private Optional<SqlStatement> statementAt(SqlPosition start) {
+        return statements.stream()
+                .flatMap(statement ->
+                        statement.members().isEmpty() ? Stream.of(statement) : statement.members().stream())
+                .filter(statement -> statement.file().name().equals(start.file())
+                        && statement.start() <= start.offset()
+                        && start.offset() < statement.end())
+                .findFirst();
+    }
+}
