@@ -50,15 +50,19 @@ final class Tpch {
      *     the row before; else they are only added
      */
     static List<TableData> tables(boolean areChanged) {
+        return tables(areChanged, SCALE);
+    }
+
+    static List<TableData> tables(boolean areChanged, double scale) {
         List<TableData> tables = new ArrayList<>();
         for (TpchTable<?> table : TpchTable.getTables()) {
             Stream changed = FACTS.contains(table) ? Stream.UPSERT : Stream.CHANGELOG;
-            tables.add(table(table, areChanged ? changed : Stream.APPEND));
+            tables.add(table(table, areChanged ? changed : Stream.APPEND, scale));
         }
         return tables;
     }
 
-    private static <E extends TpchEntity> TableData table(TpchTable<E> of, Stream stream) {
+    private static <E extends TpchEntity> TableData table(TpchTable<E> of, Stream stream, double scale) {
         String name = of.getTableName().replace("_", "");
         List<TpchColumn<E>> columns = new ArrayList<>(of.getColumns());
         List<String> keys = KEYS.getOrDefault(name, List.of(columns.get(0).getColumnName()));
@@ -67,7 +71,7 @@ final class Tpch {
         columns.forEach(column -> fields.add(new Field(column.getColumnName(), type(column), false)));
         List<List<@Nullable Object>> rows = new ArrayList<>();
         Set<List<@Nullable Object>> seen = new HashSet<>();
-        for (E entity : of.createGenerator(SCALE, 1, 1)) {
+        for (E entity : of.createGenerator(scale, 1, 1)) {
             List<@Nullable Object> row = new ArrayList<>();
             columns.forEach(column -> row.add(value(column, entity)));
             // With so few suppliers, some of a part's four are the same one.
