@@ -22,6 +22,7 @@ final class ThreadPriorities {
     private ThreadPriorities() {}
 
     /** Lowers the priority of the calling thread for the rest of its life. */
+    @SuppressWarnings("ThreadPriorityCheck") // it decides latency, never a result
     static synchronized void lower() {
         if (starter == null) {
             Executor created = Executors.newSingleThreadExecutor(Threads.daemonFactory("millrace-thread-starter"));

@@ -61,6 +61,7 @@ public final class Threads {
         return timer;
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // it would inherit the low priority of a backlog's thread
     private static Thread create(String name, Runnable task, boolean daemon, long stackBytes) {
         Thread thread = new Thread(null, task, name, stackBytes) {
             @Override

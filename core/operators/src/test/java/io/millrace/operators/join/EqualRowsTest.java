@@ -34,7 +34,7 @@ class EqualRowsTest {
                         JoinOperator.factory(node, LEFT, RIGHT, Set.of(), Calls.EXPRESSIONS), OUTPUT, LEFT, RIGHT)
                 .keepInputOrder()
                 .seeds(2);
-        Random random = new Random(type.ordinal());
+        Random random = new Random(type.name().hashCode());
         List<Object[]> rows = new ArrayList<>();
         for (int size : new int[] {100, 90, 330, 20, 150, 110}) {
             List<TestRow> changes = new ArrayList<>();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@link CostOracle} in a JVM with its agent. {@code -Doracle.from=N} gives the seed, and {@code -Doracle.only=REGEX} selects views. */
 @Tag("slow")
+@Tag("extended")
 class CostOracleTest {
     @Test
     void aChangeCostsWhatItChanges(@TempDir Path folder) throws Exception {

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * seed.
  */
 @Tag("slow")
+@Tag("smoke")
 class NetChangesOfViewsTest {
     private static final List<InputTable> TABLES = List.of(InputTables.ITEMS);
 
