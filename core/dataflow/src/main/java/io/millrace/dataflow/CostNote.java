@@ -25,4 +25,10 @@ public record CostNote(String work, String advice) {
         @Nullable
         BitSet neededColumns();
     }
+
+    /** Decides whether an operator needs a note. */
+    public interface Rule {
+        @Nullable
+        CostNote noteFor(Context context);
+    }
 }

@@ -5,7 +5,6 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -121,12 +120,11 @@ public interface OperatorFactory {
     }
 
     /** The same with a {@link #costNote}. */
-    static OperatorFactory withState(
-            String description, Supplier<Operator> operators, Function<CostNote.Context, @Nullable CostNote> cost) {
+    static OperatorFactory withState(String description, Supplier<Operator> operators, CostNote.Rule cost) {
         return new OperatorFactory() {
             @Override
             public @Nullable CostNote costNote(CostNote.Context context) {
-                return cost.apply(context);
+                return cost.noteFor(context);
             }
 
             @Override

@@ -103,7 +103,7 @@ public final class RowEncoding {
 
     /** A key in the spelling of this encoding; empty if no row can have it. */
     Optional<WriteSet.Key> keyOf(RowKey other) {
-        List<@Nullable String> parts = other.parts();
+        List<? extends @Nullable String> parts = other.parts();
         @Nullable Object[] values = new Object[parts.size()];
         try {
             for (int i = 0; i < values.length; i++) {
