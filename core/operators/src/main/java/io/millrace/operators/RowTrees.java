@@ -1,5 +1,6 @@
 package io.millrace.operators;
 
+import java.util.function.IntUnaryOperator;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
@@ -71,6 +72,23 @@ public final class RowTrees {
             }
         }
         return count;
+    }
+
+    /**
+     * A row for which a comparison gives zero, or {@link #NONE}.
+     *
+     * @param comparison of the wanted row with a given one
+     */
+    public int find(int root, IntUnaryOperator comparison) {
+        int node = root;
+        while (node != NONE) {
+            int order = comparison.applyAsInt(node);
+            if (order == 0) {
+                break;
+            }
+            node = order < 0 ? lefts[node] : rights[node];
+        }
+        return node;
     }
 
     /** The rows at the positions {@code [from, to)}. */

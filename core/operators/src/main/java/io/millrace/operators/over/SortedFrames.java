@@ -1,5 +1,7 @@
 package io.millrace.operators.over;
 
+import java.util.function.IntPredicate;
+import io.millrace.operators.RowTrees;
 import io.millrace.data.Batch;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.SortOrder;
@@ -19,12 +21,12 @@ import java.util.stream.IntStream;
  * are a group: all of one sort key in a RANGE frame, each row alone in a ROWS frame, where equal keys are in the order they
  * came.
  *
- * <p>A partition is a list of groups, a group a linked list of rows. A group is dirty when it, or a group right before it,
- * has changed in the epoch; all before the first dirty one of a partition are as they were.
+ * <p>A partition is a tree of groups, a group a linked list of rows. A group is dirty when it, or a group right before it,
+ * has changed in the epoch.
  */
 final class SortedFrames {
     static final int NONE = -1;
-    private static final int[] NO_GROUPS = {};
+    
 
     // When searches within a group are worth a PeerIndex.
     private static final int LONG_SEARCH_ROWS = 64;
@@ -41,19 +43,27 @@ final class SortedFrames {
     // By group.
     private int[] firstRows = {};
     private int[] lastRows = {};
+    private final RowTrees trees = new RowTrees(group -> {});
+
+    /** Orders the groups with equal sort keys. Only their order matters, so they are not stored. */
+    private long[] arrivals = {};
+
+    private long nextArrival;
     private int[] freeGroups = {};
     private int freeGroupCount;
     private int groupLimit;
 
     // By partition.
-    private int[][] lists = {};
-    private int[] sizes = {};
+    private int[] roots = {};
 
     // What the present epoch did: empty between epochs.
     private final Map<Integer, PeerIndex> peerIndexes = new TreeMap<>();
     private int longSearches;
+    
+    /** By partition: the head of a list of its dirty groups, which may also have emptied ones. */
     private int[] firstDirty = {};
-    private int[] dirtyCounts = {};
+
+    private int[] nextDirty = {};
     private boolean[] isDirty = {};
     private boolean[] isNewGroup = {};
     /** By row: its kind plus one if it has come in this epoch, else zero. */
@@ -77,12 +87,8 @@ final class SortedFrames {
 
     /** Makes partitions below {@code limit} usable. */
     void ensureCapacity(int limit) {
-        if (limit > lists.length) {
-            lists = SlotArrays.grow(lists, limit, NO_GROUPS);
-            sizes = Arrays.copyOf(sizes, lists.length);
-            dirtyCounts = Arrays.copyOf(dirtyCounts, lists.length);
-            firstDirty = SlotArrays.grow(firstDirty, lists.length, Integer.MAX_VALUE);
-        }
+        roots = SlotArrays.grow(roots, limit, RowTrees.NONE);
+        firstDirty = SlotArrays.grow(firstDirty, limit, NONE);
     }
 
     /** The rows that are added and removed from now on. */
@@ -91,11 +97,15 @@ final class SortedFrames {
     }
 
     int size(int partition) {
-        return sizes[partition];
+        return trees.size(roots[partition]);
     }
 
     int group(int partition, int index) {
-        return lists[partition][index];
+        return trees.rowAt(roots[partition], index);
+    }
+
+    int[] groups(int partition) {
+        return trees.rows(roots[partition], 0, size(partition));
     }
 
     int firstRow(int group) {
@@ -106,13 +116,31 @@ final class SortedFrames {
         return nexts[row];
     }
 
-    /** The first group that may have other results than before the epoch; past the end if there is none. */
-    int firstDirty(int partition) {
-        return firstDirty[partition];
+    /** The indexes of the dirty groups, ascending. They are no longer dirty afterwards. */
+    int[] takeDirty(int partition) {
+        int count = 0;
+        for (int group = firstDirty[partition]; group != NONE; group = nextDirty[group]) {
+            count += firstRows[group] == NONE ? 0 : 1;
+        }
+        int[] indexes = new int[count];
+        boolean isAll = count == size(partition);
+        for (int group = firstDirty[partition]; group != NONE; group = nextDirty[group]) {
+            isDirty[group] = false;
+            if (firstRows[group] != NONE) {
+                count--;
+                indexes[count] = isAll ? count : trees.countWhile(roots[partition], isBefore(group));
+            }
+        }
+        firstDirty[partition] = NONE;
+        Arrays.sort(indexes);
+        return indexes;
     }
 
-    int dirtyCount(int partition) {
-        return dirtyCounts[partition];
+    private IntPredicate isBefore(int group) {
+        return other -> {
+            int comparison = order.compareSlots(firstRows[other], firstRows[group]);
+            return comparison < 0 || (comparison == 0 && arrivals[other] < arrivals[group]);
+        };
     }
 
     boolean isNewGroup(int group) {
@@ -138,63 +166,61 @@ final class SortedFrames {
         }
         births[slot] = (byte) (batch.rowKind(row) + 1);
         nexts[slot] = NONE;
-        int index = behindEquals(partition, row);
-        if (!isRows && index > 0 && order.compare(row, firstRows[lists[partition][index - 1]]) == 0) {
-            int group = lists[partition][index - 1];
-            nexts[lastRows[group]] = slot;
-            lastRows[group] = slot;
-            markDirty(partition, index - 1);
+        int group = isRows ? NONE : trees.find(roots[partition], other -> order.compare(row, firstRows[other]));
+        if (group == NONE) {
+            group = newGroup();
+            firstRows[group] = slot;
+            isNewGroup[group] = true;
+            roots[partition] = trees.insert(roots[partition], group, other -> order.compare(row, firstRows[other]) >= 0);
         } else {
-            insertGroup(partition, index, slot);
+            nexts[lastRows[group]] = slot;
         }
-    }
-
-    private void insertGroup(int partition, int index, int row) {
-        int group = freeGroupCount > 0 ? freeGroups[--freeGroupCount] : newGroup();
-        firstRows[group] = row;
-        lastRows[group] = row;
-        isNewGroup[group] = true;
-        lists[partition] = SlotArrays.insert(lists[partition], sizes[partition], index, group);
-        sizes[partition]++;
-        markDirty(partition, index);
+        lastRows[group] = slot;
+        markDirty(partition, group);
     }
 
     private int newGroup() {
-        int group = groupLimit++;
-        if (group >= firstRows.length) {
-            firstRows = SlotArrays.grow(firstRows, groupLimit, NONE);
-            lastRows = SlotArrays.grow(lastRows, groupLimit, NONE);
-            isDirty = Arrays.copyOf(isDirty, firstRows.length);
-            isNewGroup = Arrays.copyOf(isNewGroup, firstRows.length);
-        }
+        int group = freeGroupCount > 0 ? freeGroups[--freeGroupCount] : groupLimit++;
+        ensureGroupCapacity();
+        arrivals[group] = nextArrival++;
         return group;
     }
 
-    private void markDirty(int partition, int index) {
-        firstDirty[partition] = Math.min(firstDirty[partition], index);
-        if (index < sizes[partition] && !isDirty[lists[partition][index]]) {
-            isDirty[lists[partition][index]] = true;
-            dirtyCounts[partition]++;
+    private void ensureGroupCapacity() {
+        firstRows = SlotArrays.grow(firstRows, groupLimit, NONE);
+        lastRows = SlotArrays.grow(lastRows, groupLimit, NONE);
+        if (isDirty.length < firstRows.length) {
+            isDirty = Arrays.copyOf(isDirty, firstRows.length);
+            isNewGroup = Arrays.copyOf(isNewGroup, firstRows.length);
+            nextDirty = Arrays.copyOf(nextDirty, firstRows.length);
+            arrivals = Arrays.copyOf(arrivals, firstRows.length);
+            trees.ensureCapacity(firstRows.length);
         }
     }
 
-    /** Says that a group's results are right again; returns whether it was dirty. */
-    boolean clean(int partition, int group) {
-        boolean wasDirty = isDirty[group];
-        if (wasDirty) {
-            isDirty[group] = false;
-            dirtyCounts[partition]--;
+    private void markDirty(int partition, int group) {
+        if (!isDirty[group]) {
+            isDirty[group] = true;
+            nextDirty[group] = firstDirty[partition];
+            firstDirty[partition] = group;
         }
-        return wasDirty;
     }
 
     /** Takes out the first row that equals a row of a batch; tells which by {@code removed}, or gives it no row. */
     void remove(int partition, Batch batch, int row, Removed removed) {
         removed.row = NONE;
-        int size = sizes[partition];
-        int index = firstNotBefore(partition, row);
-        for (; index < size && order.compare(row, firstRows[lists[partition][index]]) == 0; index++) {
-            int group = lists[partition][index];
+        int size = size(partition);
+        int first = trees.countWhile(roots[partition], other -> order.compare(row, firstRows[other]) > 0);
+        int[] window = {};
+        for (int index = first, start = first; index < size; index++) {
+            if (index - start == window.length) { // doubling keeps a search among ties linear
+                start = index;
+                window = trees.rows(roots[partition], start, start + Math.min(size - start, 2 * window.length + 1));
+            }
+            int group = window[index - start];
+            if (order.compare(row, firstRows[group]) != 0) {
+                return;
+            }
             PeerIndex peers = peerIndexes.isEmpty() ? null : peerIndexes.get(group);
             int slot = peers == null ? NONE : peers.take(batch, row);
             int previous = peers == null || slot == NONE ? NONE : peers.previous();
@@ -248,41 +274,12 @@ final class SortedFrames {
         }
         boolean isEmpty = firstRows[group] == NONE;
         if (isEmpty) {
-            clean(partition, group);
-            int size = --sizes[partition];
-            System.arraycopy(lists[partition], index + 1, lists[partition], index, size - index);
+            roots[partition] = trees.remove(roots[partition], index);
         }
-        markDirty(partition, index);
+        if (index < size(partition)) {
+            markDirty(partition, isEmpty ? group(partition, index) : group);
+        }
         return isEmpty;
-    }
-
-    /** Index behind the last group that the row does not come before. */
-    private int behindEquals(int partition, int row) {
-        int low = 0;
-        int high = sizes[partition];
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (order.compare(row, firstRows[lists[partition][middle]]) < 0) {
-                high = middle;
-            } else {
-                low = middle + 1;
-            }
-        }
-        return low;
-    }
-
-    private int firstNotBefore(int partition, int row) {
-        int low = 0;
-        int high = sizes[partition];
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (order.compare(row, firstRows[lists[partition][middle]]) > 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
     }
 
     void freeRow(int row) {
@@ -298,15 +295,13 @@ final class SortedFrames {
 
     /** Forgets the rows and groups of a partition that has no changes. */
     void clear(int partition) {
-        for (int index = 0; index < sizes[partition]; index++) {
-            int group = lists[partition][index];
+        for (int group : groups(partition)) {
             for (int row = firstRows[group]; row != NONE; row = nexts[row]) {
                 rows.free(row);
             }
             freeGroup(group);
         }
-        sizes[partition] = 0;
-        settlePartition(partition);
+        roots[partition] = RowTrees.NONE;
     }
 
     /** The rows of a group are not new any more. */
@@ -317,19 +312,11 @@ final class SortedFrames {
         }
     }
 
-    /** The changes of a partition are done with. */
-    void settlePartition(int partition) {
-        firstDirty[partition] = Integer.MAX_VALUE;
-        if (sizes[partition] == 0) {
-            lists[partition] = NO_GROUPS;
-        }
-    }
-
     /** Writes the groups of partitions with their rows, and returns the groups for what else they have. */
     Members.Out write(int[] partitions, int count, RecordWriter[] records) {
         Members.Out groups = new Members.Out();
         for (int i = 0; i < count; i++) {
-            groups.addList(lists[partitions[i]], 0, sizes[partitions[i]], records[i]);
+            groups.addList(groups(partitions[i]), 0, size(partitions[i]), records[i]);
         }
         Members.Out members = new Members.Out();
         for (int i = 0; i < groups.count(); i++) {
@@ -348,10 +335,9 @@ final class SortedFrames {
         int[] added = new int[groups.count()];
         for (int i = 0; i < added.length; i++) {
             int partition = groups.owners()[i];
-            added[i] = freeGroupCount > 0 ? freeGroups[--freeGroupCount] : newGroup();
+            added[i] = newGroup();
             firstRows[added[i]] = NONE;
-            lists[partition] = SlotArrays.insert(lists[partition], sizes[partition], sizes[partition], added[i]);
-            sizes[partition]++;
+            roots[partition] = trees.insert(roots[partition], added[i], other -> true);
         }
         Members.In members = Members.In.ofLists(added, added.length, groups.records());
         int[] read = rows.read(members.records(), members.count());
@@ -368,8 +354,8 @@ final class SortedFrames {
 
     long sizeBytes() {
         long bytes = rows.sizeBytes() + (long) nexts.length * Integer.BYTES;
-        bytes += (long) firstRows.length * 2 * Integer.BYTES;
-        return bytes + SlotArrays.listBytes(lists, rows.size());
+        bytes += (long) firstRows.length * (3 * Integer.BYTES + Long.BYTES + 2);
+        return bytes + trees.sizeBytes() + 2L * Integer.BYTES * roots.length;
     }
 
     /** Bytes: rows with their links; groups: limit, ends of each, those free; partitions: number of groups and which. */
@@ -382,8 +368,7 @@ final class SortedFrames {
         out.writeInt(freeGroupCount);
         SlotArrays.write(freeGroups, freeGroupCount, out);
         for (int partition = 0; partition < partitions; partition++) {
-            out.writeInt(sizes[partition]);
-            SlotArrays.write(lists[partition], sizes[partition], out);
+            out.writeInt(size(partition)); SlotArrays.write(groups(partition), size(partition), out);
         }
     }
 
@@ -394,18 +379,14 @@ final class SortedFrames {
         groupLimit = in.readInt();
         firstRows = SlotArrays.read(groupLimit, NONE, in);
         lastRows = SlotArrays.read(groupLimit, NONE, in);
-        isDirty = new boolean[firstRows.length];
-        isNewGroup = new boolean[firstRows.length];
+        ensureGroupCapacity();
         freeGroupCount = in.readInt();
         freeGroups = SlotArrays.read(freeGroupCount, 0, in);
         ensureCapacity(partitions);
         for (int partition = 0; partition < partitions; partition++) {
-            sizes[partition] = in.readInt();
-            int[] list = sizes[partition] == 0 ? NO_GROUPS : new int[sizes[partition]];
+            int[] list = new int[in.readInt()];
             for (int i = 0; i < list.length; i++) {
-                list[i] = in.readInt();
-            }
-            lists[partition] = list;
+                list[i] = in.readInt(); arrivals[list[i]] = nextArrival++; } roots[partition] = trees.build(list, 0, list.length);
         }
     }
 }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A partition is forgotten as a whole when no row has come for it for the time to live; a row that goes later is not
  * there any more.
  *
- * <p>The changes of an epoch are folded: at its end each touched partition is gone through once, from its first change on.
- * Every group of rows with the same results keeps its accumulators, so that what lies before the change is not read.
+ * <p>The changes of an epoch are folded: at its end each touched partition is gone through once.
+ * Every group of rows with the same results keeps its accumulators, so a change is only followed until they are as before.
  */
 final class SortedOverOperator implements Spillable {
     private static final int VERSION = 1;
@@ -156,9 +156,7 @@ final class SortedOverOperator implements Spillable {
     private void forgetExpired() {
         long now = evaluation.processingTimeMillis();
         for (int partition = ttl.nextExpired(now); partition >= 0; partition = ttl.nextExpired(now)) {
-            for (int index = 0; index < frames.size(partition); index++) {
-                state.reset(frames.group(partition, index));
-            }
+            for (int group : frames.groups(partition)) { state.reset(group); }
             frames.clear(partition);
             keys.remove(partition);
         }
@@ -182,7 +180,7 @@ final class SortedOverOperator implements Spillable {
         for (int i = 0; i < touchedCount; i++) {
             int partition = touched[i];
             isTouched[partition] = false;
-            frames.settlePartition(partition);
+            
             if (frames.size(partition) == 0) {
                 ttl.removed(partition);
                 keys.remove(partition);
@@ -215,27 +213,35 @@ final class SortedOverOperator implements Spillable {
     private void recompute(Output output) {
         int[] partitions = new int[touchedCount];
         int[] indexes = new int[touchedCount];
+        int[][] dirty = new int[touchedCount][];
         int count = 0;
         for (int i = 0; i < touchedCount; i++) {
-            int partition = touched[i];
-            if (frames.firstDirty(partition) < frames.size(partition)) {
-                partitions[count] = partition;
-                indexes[count++] = frames.firstDirty(partition);
+            dirty[count] = frames.takeDirty(touched[i]);
+            if (dirty[count].length > 0) {
+                partitions[count] = touched[i];
+                indexes[count] = dirty[count][0];
+                count++;
             }
         }
         while (count > 0) {
             boolean[] isEqual = recomputeGroups(partitions, indexes, count, output);
             int left = 0;
             for (int i = 0; i < count; i++) {
-                int partition = partitions[i];
-                boolean isOver = isEqual[i] && frames.dirtyCount(partition) == 0;
-                if (!isOver && indexes[i] + 1 < frames.size(partition)) {
-                    partitions[left] = partition;
-                    indexes[left++] = indexes[i] + 1;
+                int next = isEqual[i] ? nextAfter(indexes[i], dirty[i]) : indexes[i] + 1;
+                if (next < frames.size(partitions[i])) {
+                    partitions[left] = partitions[i];
+                    dirty[left] = dirty[i];
+                    indexes[left++] = next;
                 }
             }
             count = left;
         }
+    }
+
+    private static int nextAfter(int index, int[] ascending) {
+        int found = Arrays.binarySearch(ascending, index);
+        int next = found < 0 ? ~found : found + 1;
+        return next < ascending.length ? ascending[next] : Integer.MAX_VALUE;
     }
 
     /** Finds the aggregates of a group of each partition anew from those of the group before; tells which stay the same. */
@@ -256,9 +262,7 @@ final class SortedOverOperator implements Spillable {
             int group = groups[i];
             isEqual[i] &= !frames.isNewGroup(group);
             addChanges(group, i, count, isEqual[i], changes);
-            if (frames.clean(partitions[i], group)) {
-                frames.settle(group);
-            }
+            frames.settle(group);
         }
         if (changes.count > 0) {
             Column[] results = new Column[after.length];
@@ -352,8 +356,7 @@ final class SortedOverOperator implements Spillable {
     public void emitResult(Output output) {
         Changes result = new Changes();
         for (int partition = 0; partition < keys.slotLimit(); partition++) {
-            for (int index = 0; index < frames.size(partition); index++) {
-                int group = frames.group(partition, index);
+            for (int group : frames.groups(partition)) {
                 if (state.overflows(group)) {
                     continue;
                 }
