@@ -1,8 +1,8 @@
 package io.millrace.operators;
 
-import java.util.function.IntUnaryOperator;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Sequences of rows as weight-balanced trees, in which a row is found by its position in logarithmic time. A node is the slot of its row,

@@ -113,18 +113,6 @@ public final class IntPages {
         return gathered;
     }
 
-    /** Writes the bytes that {@link LongPages#write} would. */
-    void writeLongs(int slots, SlotBits zeros, DataOutput out) throws IOException {
-        long[] page = new long[Math.min(PAGE_SLOTS, slots)];
-        for (int first = 0; first < slots; first += PAGE_SLOTS) {
-            int count = Math.min(PAGE_SLOTS, slots - first);
-            for (int i = 0; i < count; i++) {
-                page[i] = zeros.get(first + i) ? 0 : get(first + i);
-            }
-            StateOutput.writeLongs(page, 0, count, out);
-        }
-    }
-
     /** Writes the first {@code slots} values; the number of them is known to who reads. */
     public void write(int slots, DataOutput out) throws IOException {
         for (int slot = 0; slot < slots; slot += PAGE_SLOTS) {

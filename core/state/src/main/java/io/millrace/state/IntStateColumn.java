@@ -8,7 +8,7 @@ import org.apache.flink.table.types.logical.LogicalType;
 
 /** Values of {@link IntColumn} by slot. */
 public final class IntStateColumn extends StateColumn {
-    private final IntPages values = new IntPages(0);
+    private final NarrowIntPages values = new NarrowIntPages();
 
     public int get(int slot) {
         return values.get(slot);

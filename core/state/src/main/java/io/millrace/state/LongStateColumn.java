@@ -7,21 +7,21 @@ import java.io.IOException;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
 
-/** Values of {@link LongColumn} by slot. They take four bytes each until one needs more, which most ids and amounts never do. */
+/** Values of {@link LongColumn} by slot. They take two or four bytes each until one needs more, which most ids and amounts never do. */
 public final class LongStateColumn extends StateColumn {
     private final LongPages values = new LongPages(0);
 
     /** Null once they are in {@link #values}. */
-    private @Nullable IntPages narrow = new IntPages(0);
+    private @Nullable NarrowIntPages narrow = new NarrowIntPages();
 
     public long get(int slot) {
-        IntPages ints = narrow;
+        NarrowIntPages ints = narrow;
         return ints != null ? ints.get(slot) : values.get(slot);
     }
 
     /** Sets a value; the slot is not null afterwards. */
     public void set(int slot, long value) {
-        IntPages ints = narrow;
+        NarrowIntPages ints = narrow;
         if (ints != null && (int) value == value) {
             ints.set(slot, (int) value);
         } else {
@@ -33,7 +33,7 @@ public final class LongStateColumn extends StateColumn {
         clearNull(slot);
     }
 
-    private void widen(IntPages ints) {
+    private void widen(NarrowIntPages ints) {
         narrow = null;
         values.ensureCapacity(ints.capacity());
         for (int slot = 0; slot < ints.capacity(); slot++) {
@@ -57,7 +57,7 @@ public final class LongStateColumn extends StateColumn {
             return;
         }
         long[] given = ((LongColumn) from).values();
-        IntPages ints = narrow;
+        NarrowIntPages ints = narrow;
         if (ints != null && !ints.trySet(slots, given, rows, count)) {
             widen(ints);
         }

@@ -7,17 +7,20 @@ import java.io.IOException;
 
 /**
  * The rows of each join key on one side, from the newest to the oldest: a row is linked to the one that came before it. So a
- * row that comes changes what is said of its key, and no row that came long ago and lies in no cache. Only where rows are taken
- * out as well, they are linked the other way, too, from the first of these on.
+ * row that comes changes what is said of its key, and no row that came long ago and lies in no cache. Once a row is taken
+ * out from far down its list, they are linked the other way, too.
  */
 final class RowChains {
     private static final int NONE = ChainHeads.NONE;
+
+    /** A removal walks past at most so many rows. */
+    private static final int MAX_WALKED_ROWS = 64;
 
     private final ChainHeads newest;
     private final int side;
     /** By row: the one that came before it. */
     private final IntPages older = new IntPages(NONE);
-    /** By row: the one that came after it. Empty until a row is taken out. */
+    /** By row: the one that came after it. Empty unless {@link #isTwoWay}. */
     private final IntPages newer = new IntPages(NONE);
 
     private boolean isTwoWay;
@@ -108,20 +111,32 @@ final class RowChains {
     }
 
     void remove(int key, int row) {
-        if (!isTwoWay) {
-            linkBothWays();
-        }
         int before = older.get(row);
-        int after = newer.get(row);
+        int after = successor(key, row);
         if (after == NONE) {
             newest.set(key, side, before);
         } else {
             older.set(after, before);
         }
-        if (before != NONE) {
+        if (isTwoWay && before != NONE) {
             newer.set(before, after);
         }
         older.set(row, NONE);
+    }
+
+    private int successor(int key, int row) {
+        if (!isTwoWay) {
+            int after = NONE;
+            for (int walked = 0, at = newest(key); walked <= MAX_WALKED_ROWS && at >= 0; walked++) {
+                if (at == row) {
+                    return after;
+                }
+                after = at;
+                at = older(at);
+            }
+            linkBothWays();
+        }
+        return newer.get(row);
     }
 
     private void linkBothWays() {

@@ -1,8 +1,7 @@
 package io.millrace.operators.over;
 
-import java.util.function.IntPredicate;
-import io.millrace.operators.RowTrees;
 import io.millrace.data.Batch;
+import io.millrace.operators.RowTrees;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.SortOrder;
 import io.millrace.spill.RecordWriter;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -26,7 +26,6 @@ import java.util.stream.IntStream;
  */
 final class SortedFrames {
     static final int NONE = -1;
-    
 
     // When searches within a group are worth a PeerIndex.
     private static final int LONG_SEARCH_ROWS = 64;
@@ -59,7 +58,7 @@ final class SortedFrames {
     // What the present epoch did: empty between epochs.
     private final Map<Integer, PeerIndex> peerIndexes = new TreeMap<>();
     private int longSearches;
-    
+
     /** By partition: the head of a list of its dirty groups, which may also have emptied ones. */
     private int[] firstDirty = {};
 
@@ -171,7 +170,8 @@ final class SortedFrames {
             group = newGroup();
             firstRows[group] = slot;
             isNewGroup[group] = true;
-            roots[partition] = trees.insert(roots[partition], group, other -> order.compare(row, firstRows[other]) >= 0);
+            roots[partition] =
+                    trees.insert(roots[partition], group, other -> order.compare(row, firstRows[other]) >= 0);
         } else {
             nexts[lastRows[group]] = slot;
         }
@@ -368,7 +368,8 @@ final class SortedFrames {
         out.writeInt(freeGroupCount);
         SlotArrays.write(freeGroups, freeGroupCount, out);
         for (int partition = 0; partition < partitions; partition++) {
-            out.writeInt(size(partition)); SlotArrays.write(groups(partition), size(partition), out);
+            out.writeInt(size(partition));
+            SlotArrays.write(groups(partition), size(partition), out);
         }
     }
 
@@ -386,7 +387,10 @@ final class SortedFrames {
         for (int partition = 0; partition < partitions; partition++) {
             int[] list = new int[in.readInt()];
             for (int i = 0; i < list.length; i++) {
-                list[i] = in.readInt(); arrivals[list[i]] = nextArrival++; } roots[partition] = trees.build(list, 0, list.length);
+                list[i] = in.readInt();
+                arrivals[list[i]] = nextArrival++;
+            }
+            roots[partition] = trees.build(list, 0, list.length);
         }
     }
 }

@@ -156,7 +156,9 @@ final class SortedOverOperator implements Spillable {
     private void forgetExpired() {
         long now = evaluation.processingTimeMillis();
         for (int partition = ttl.nextExpired(now); partition >= 0; partition = ttl.nextExpired(now)) {
-            for (int group : frames.groups(partition)) { state.reset(group); }
+            for (int group : frames.groups(partition)) {
+                state.reset(group);
+            }
             frames.clear(partition);
             keys.remove(partition);
         }
@@ -180,7 +182,7 @@ final class SortedOverOperator implements Spillable {
         for (int i = 0; i < touchedCount; i++) {
             int partition = touched[i];
             isTouched[partition] = false;
-            
+
             if (frames.size(partition) == 0) {
                 ttl.removed(partition);
                 keys.remove(partition);
