@@ -1,6 +1,7 @@
 package io.millrace.serve.store;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,26 @@ public final class Domain {
 
     public static Domain below(ValueType type, Object cell, boolean isIncluded) {
         return between(type, START, new Cut(cell, isIncluded));
+    }
+
+    /** A cell, and those that follow it in an order. */
+    static Domain from(SortKey term, @Nullable Object cell) {
+        ValueType type = term.attribute().type();
+        if (cell == null) {
+            return term.nullsFirst() ? all(type) : only(type, null);
+        }
+        Domain values = term.descending() ? below(type, cell, true) : above(type, cell, true);
+        return term.nullsFirst() ? values : values.orNull();
+    }
+
+    /** Orders domains that are not empty by their least cells, or by their greatest. */
+    static Comparator<Domain> byFirstCell(boolean descending) {
+        return (left, right) -> descending
+                ? compareCuts(
+                        right.ranges.get(right.ranges.size() - 1).high,
+                        left.ranges.get(left.ranges.size() - 1).high,
+                        left.type)
+                : compareCuts(left.ranges.get(0).low, right.ranges.get(0).low, left.type);
     }
 
     /** At least the cells of a segment. Its least and greatest are null if it has only NULL. */

@@ -4,8 +4,14 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +37,8 @@ public final class RowCursor {
     private @Nullable Position current;
     private long visited;
     private int skippedSegments;
+    private Predicate<Part> isTooBad = part -> false;
+    private boolean hasSkippedWorseRows;
 
     /** How far a run has been read. */
     private final class Position {
@@ -93,6 +101,38 @@ public final class RowCursor {
     /** Has an action run after every {@link #ROWS_PER_REPORT} visited rows. It may throw, to end a read that finds nothing for long. */
     public void onProgress(Runnable action) {
         onProgress = action;
+    }
+
+    /**
+     * Has a scan that has not begun go through the segments in the order of their bounds, if the term is a column.
+     *
+     * @param contenders the values that are still wanted; a segment without any is skipped
+     */
+    void scanBestFirst(SortKey term, Supplier<Domain> contenders) {
+        Attribute column = term.attribute();
+        if (column.column() < 0) {
+            return;
+        }
+        runs.removeIf(run -> run.part().rows() == 0);
+        Map<Long, Domain> bounds = new HashMap<>();
+        for (AccessPath.Run run : runs) {
+            Segment segment = run.part().segment();
+            SegmentReader reader = snapshot.reader(run.part());
+            bounds.put(
+                    segment.id(),
+                    segment.isSealed() && mayMatch(run.part(), reader)
+                            ? segment.derived().bounds(column, reader)
+                            : Domain.all(column.type()));
+        }
+        Function<Part, Domain> boundsOf =
+                part -> Objects.requireNonNull(bounds.get(part.segment().id()));
+        runs.sort(Comparator.comparing(run -> boundsOf.apply(run.part()), Domain.byFirstCell(term.descending())));
+        isTooBad = part -> boundsOf.apply(part).intersect(contenders.get()).isEmpty();
+    }
+
+    /** Whether {@link #scanBestFirst} has left out any rows. */
+    boolean hasSkippedWorseRows() {
+        return hasSkippedWorseRows;
     }
 
     /** By how many terms of the selection's order the rows come sorted. */
@@ -225,7 +265,9 @@ public final class RowCursor {
                 ? current.reader
                 : snapshot.reader(run.part());
         Position opened = new Position(run, reader);
-        if (paths == null && !mayMatch(run.part(), reader)) {
+        boolean isWorse = isTooBad.test(run.part());
+        hasSkippedWorseRows |= isWorse;
+        if (isWorse || (paths == null && !mayMatch(run.part(), reader))) {
             opened.taken = segment.size();
             skippedSegments++;
         }

@@ -71,8 +71,8 @@ public final class Search {
         RowCursor cursor =
                 new RowCursor(snapshot, indexes, new Selection(where.and(rest()), order, selection.limit()), true);
         if (cursor.isScan() && after != null && !where.isAll()) { // then one pass can count too
-            collect(new RowCursor(snapshot, List.of(), Selection.of(where), true));
-        } else if (!collect(cursor) || after != null) {
+            collect(new RowCursor(snapshot, List.of(), Selection.of(where), true), false);
+        } else if (!collect(cursor, where.isAll()) || after != null) {
             RowCursor all = new RowCursor(snapshot, indexes, Selection.of(where));
             matched = where.isAll() ? snapshot.size() : all.count();
             visited += all.visited();
@@ -87,7 +87,7 @@ public final class Search {
 
     /** Only the first rows of a cursor over its selection, which has an order. */
     public RowSnapshot narrow(RowCursor cursor) {
-        collect(cursor);
+        collect(cursor, true);
         Map<Long, BitSet> rows = new TreeMap<>();
         worstFirst.forEach(candidate ->
                 rows.computeIfAbsent(candidate.segmentId(), id -> new BitSet()).set(candidate.row()));
@@ -103,17 +103,21 @@ public final class Search {
             return Restriction.ALL;
         }
         SortKey first = order.get(0);
-        ValueType type = first.attribute().type();
         Object cell = after.cells()[0];
-        if (cell == null) {
-            return first.nullsFirst() ? Restriction.ALL : Restriction.of(first.attribute(), Domain.only(type, null));
-        }
-        Domain values = first.descending() ? Domain.below(type, cell, true) : Domain.above(type, cell, true);
-        return Restriction.of(first.attribute(), first.nullsFirst() ? values : values.orNull());
+        return cell == null && first.nullsFirst()
+                ? Restriction.ALL
+                : Restriction.of(first.attribute(), Domain.from(first, cell));
     }
 
-    /** Whether it has read the cursor to its end. */
-    private boolean collect(RowCursor cursor) {
+    /**
+     * Returns whether it has read the cursor to its end.
+     *
+     * @param mayStop whether a scan may leave out the segments whose rows all follow the page
+     */
+    private boolean collect(RowCursor cursor, boolean mayStop) {
+        if (mayStop && cursor.isScan() && !order.isEmpty()) {
+            cursor.scanBestFirst(order.get(0), this::contenders);
+        }
         boolean comesInOrder = order.isEmpty()
                 && selection.where().isAll()
                 && snapshot.layout().isAppendOnly();
@@ -131,7 +135,16 @@ public final class Search {
             }
         }
         visited += cursor.visited();
-        return row == null;
+        hasMore |= cursor.hasSkippedWorseRows();
+        return row == null && !cursor.hasSkippedWorseRows();
+    }
+
+    /** The values of the order's first term with which a row may still be on the page. */
+    private Domain contenders() {
+        SortKey first = order.get(0);
+        return worstFirst.size() < selection.limit() || worstFirst.isEmpty()
+                ? Domain.all(first.attribute().type())
+                : Domain.from(first.reversed(), worstFirst.element().cells()[0]);
     }
 
     private void keep(Row row) {

@@ -9,6 +9,10 @@ public record SortKey(Attribute attribute, boolean descending, boolean nullsFirs
         this(attribute, descending, descending);
     }
 
+    SortKey reversed() {
+        return new SortKey(attribute, !descending, !nullsFirst);
+    }
+
     int compare(@Nullable Object left, @Nullable Object right) {
         return order(
                 left == null,

@@ -205,7 +205,10 @@ class RowTableModelTest {
                         table, indexes, Restriction.ALL, new SortKey(by.get(2), false), new SortKey(by.get(3), true)))
                 .isLessThan(30);
         assertThat(visited(table, List.of(), Restriction.ALL, new SortKey(by.get(0), true)))
-                .isEqualTo(50_000);
+                .as("a page reads the open segment, and those whose bounds reach it")
+                .isEqualTo(50_000 % RowTable.SEGMENT_ROWS);
+        assertThat(visited(table, List.of(), Restriction.ALL, new SortKey(by.get(0), false)))
+                .isEqualTo(50_000 % RowTable.SEGMENT_ROWS + RowTable.SEGMENT_ROWS);
         assertThat(visited(
                         table,
                         List.of(),
