@@ -27,6 +27,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,9 @@ public final class TopicFollower implements AutoCloseable {
     private static final long BEGINNINGS_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Duration POLL = Duration.ofMillis(250);
     private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(100), Duration.ofSeconds(5));
+
+    /** The embedded broker answers a request for offsets only after it has exported their rows, which can take long during a load. */
+    private static final int MAX_TIMEOUTS_IN_A_ROW = 12;
 
     /** Closing a consumer waits for its last fetch, and a standby waits for this process to exit. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(20);
@@ -125,6 +129,7 @@ public final class TopicFollower implements AutoCloseable {
     private long nextMissingNanos;
     private long nextRefreshNanos;
     private long nextBeginningsNanos;
+    private int timeoutsInARow;
 
     /**
      * @param address of the broker, for messages
@@ -302,8 +307,14 @@ public final class TopicFollower implements AutoCloseable {
             lag.update(from);
             outage.observe(connected(from) ? null : "no connection to the broker at " + address);
             completeWaiters(from);
+            timeoutsInARow = 0;
         } catch (WakeupException e) {
             // Something was asked for: look again.
+        } catch (TimeoutException e) {
+            if (!connected(from) || ++timeoutsInARow > MAX_TIMEOUTS_IN_A_ROW) {
+                throw e;
+            }
+            outage.observe(address + ": " + e.getMessage());
         }
     }
 
