@@ -479,7 +479,7 @@ public final class EpochLoop implements AutoCloseable {
         counters.ran(rows);
         pacing.ran(rows, catchUp.isInSight());
         if (lasting != null) {
-            lasting.took(record, rows);
+            lasting.took(record, rows, System.nanoTime() - startNanos);
         }
         List<Dataflow.SinkTime> times = dataflow.sinkTimes();
         Runnable publish = cuts.onCommit(cut, epoch, times);

@@ -55,8 +55,8 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     /** A snapshot that saves the replay of so many rows does not wait for a slot. */
     private static final long MANY_ROWS = 100_000;
 
-    /** During a load, snapshots are so many intervals apart. Each is outdated at once, and keeps files on the disk that merges replace. */
-    private static final int INTERVALS_DURING_LOAD = 30;
+    /** Snapshots that are {@linkplain #isPremature premature} are so many intervals apart. */
+    private static final int MAX_INTERVALS_APART = 30;
 
     /** Nobody waits for the epochs of a load, and a snapshot that is spread over many of them saves little of a replay. */
     private static final long LOAD_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -90,6 +90,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     private boolean hasSlot;
 
     private long rowsSinceSnapshot;
+    private long computedNanosSinceSnapshot;
 
     private LastingState(
             StateSettings settings,
@@ -334,8 +335,9 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     }
 
     /** An epoch has taken this. */
-    void took(EpochRecord epoch, long rows) {
+    void took(EpochRecord epoch, long rows, long computedNanos) {
         rowsSinceSnapshot += rows;
+        computedNanosSinceSnapshot += computedNanos;
         if (hasSlot && rowsSinceSnapshot >= MANY_ROWS) {
             requestSnapshot();
         }
@@ -481,8 +483,8 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         }
         if (!hasSlot
                 && isSnapshotDue(nowMillis)
-                && dataflow.stateMemory().rowCaches().isUnsettled()
-                && (nowMillis - beganMillis) / INTERVALS_DURING_LOAD < settings.snapshotIntervalMillis()) {
+                && isPremature()
+                && (nowMillis - beganMillis) / MAX_INTERVALS_APART < settings.snapshotIntervalMillis()) {
             nextSnapshotMillis = nowMillis + Math.min(settings.snapshotIntervalMillis(), RowCaches.SWEEP_MILLIS);
         }
         if (slots != null && !hasSlot && rowsSinceSnapshot < MANY_ROWS && isSnapshotDue(nowMillis)) {
@@ -508,6 +510,15 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                 nextSnapshotMillis = nowMillis + Math.max(settings.snapshotIntervalMillis(), MIN_REST * captureMillis);
             }
         }
+    }
+
+    /** During a load, a snapshot is outdated at once, and keeps files on the disk that merges replace. */
+    private boolean isPremature() {
+        StateKeeper.Saved last = keeper.last();
+        return dataflow.stateMemory().rowCaches().isUnsettled()
+                || (last != null
+                        && rowsSinceSnapshot < MANY_ROWS
+                        && SnapshotCost.exceedsReplay(last.bytes(), computedNanosSinceSnapshot));
     }
 
     private boolean isLoading() {
@@ -536,6 +547,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         snapshot = begun;
         hasSlot = false;
         rowsSinceSnapshot = 0;
+        computedNanosSinceSnapshot = 0;
         lastSnapshotEpoch = dataflow.epoch();
         lastCapturedEpoch = dataflow.epoch();
     }
