@@ -29,19 +29,6 @@ final class OperatorOfSink implements StatelessOperator {
     private SinkWriter writer;
     private @Nullable StagedOutput staged;
 
-    /** Equal rows cancel each other first. Of what remains, each key keeps its last change. */
-    private record KeyFolding(NetChanges ofRows, NetChanges ofKeys) {
-        static @Nullable KeyFolding of(GraphNode.SinkRows rows) {
-            return rows.takesNetChanges()
-                            && rows.hasUpdateBefore()
-                            && !rows.key().isEmpty()
-                    ? new KeyFolding(
-                            new NetChanges(rows),
-                            new NetChanges(new GraphNode.SinkRows(rows.type(), rows.key(), false)))
-                    : null;
-        }
-    }
-
     /** @param netChanges null if the writer gets every change */
     OperatorOfSink(
             GraphNode.SinkRows rows,
@@ -95,9 +82,7 @@ final class OperatorOfSink implements StatelessOperator {
     public void endEpoch(Output output) {
         NetChanges folding = netChanges.get();
         if (keyFolding != null && hasRetractions) {
-            BatchQueue changed = new BatchQueue(store);
-            keyFolding.ofRows.drain(unfolded, store, KeyRounds.KEYS, changed);
-            keyFolding.ofKeys.drain(changed, store, KeyRounds.KEYS, this::write);
+            keyFolding.drain(unfolded, store, this::write);
             hasRetractions = false;
         } else if (keyFolding != null) {
             unfolded.drain(this::write);

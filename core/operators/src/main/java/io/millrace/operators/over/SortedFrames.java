@@ -104,7 +104,11 @@ final class SortedFrames {
     }
 
     int[] groups(int partition) {
-        return trees.rows(roots[partition], 0, size(partition));
+        return groups(partition, 0, Integer.MAX_VALUE);
+    }
+
+    int[] groups(int partition, int from, int maxCount) {
+        return trees.rows(roots[partition], from, from + Math.min(maxCount, size(partition) - from));
     }
 
     int firstRow(int group) {
@@ -215,7 +219,7 @@ final class SortedFrames {
         for (int index = first, start = first; index < size; index++) {
             if (index - start == window.length) { // doubling keeps a search among ties linear
                 start = index;
-                window = trees.rows(roots[partition], start, start + Math.min(size - start, 2 * window.length + 1));
+                window = groups(partition, start, 2 * window.length + 1);
             }
             int group = window[index - start];
             if (order.compare(row, firstRows[group]) != 0) {

@@ -21,7 +21,9 @@ import io.millrace.state.TimeToLive;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SortedOverOperator implements Spillable {
     private static final int VERSION = 1;
+    private static final int MAX_GROUPS_AT_A_TIME = 512;
 
     private final OverPlan plan;
     private final KeyTable keys;
@@ -211,32 +214,67 @@ final class SortedOverOperator implements Spillable {
         overflows.emit(new Batch(all, Arrays.copyOf(changes.kinds, changes.count), changes.count), overflowing, output);
     }
 
-    /** Goes through the touched partitions side by side, a group of each at a time. */
+    /** Goes through the touched partitions side by side. While results differ, it takes ever more groups of each at a time. */
     private void recompute(Output output) {
-        int[] partitions = new int[touchedCount];
-        int[] indexes = new int[touchedCount];
-        int[][] dirty = new int[touchedCount][];
-        int count = 0;
+        List<Walk> walks = new ArrayList<>();
         for (int i = 0; i < touchedCount; i++) {
-            dirty[count] = frames.takeDirty(touched[i]);
-            if (dirty[count].length > 0) {
-                partitions[count] = touched[i];
-                indexes[count] = dirty[count][0];
-                count++;
+            int[] dirty = frames.takeDirty(touched[i]);
+            if (dirty.length > 0) {
+                walks.add(new Walk(touched[i], dirty));
             }
         }
-        while (count > 0) {
-            boolean[] isEqual = recomputeGroups(partitions, indexes, count, output);
-            int left = 0;
-            for (int i = 0; i < count; i++) {
-                int next = isEqual[i] ? nextAfter(indexes[i], dirty[i]) : indexes[i] + 1;
-                if (next < frames.size(partitions[i])) {
-                    partitions[left] = partitions[i];
-                    dirty[left] = dirty[i];
-                    indexes[left++] = next;
-                }
+        while (!walks.isEmpty()) {
+            int maxGroups = Math.max(1, MAX_GROUPS_AT_A_TIME / walks.size());
+            int count = 0;
+            for (Walk walk : walks) {
+                walk.take(maxGroups);
+                count += walk.groups.length;
             }
-            count = left;
+            int[] groups = new int[count];
+            count = 0;
+            for (Walk walk : walks) {
+                System.arraycopy(walk.groups, 0, groups, count, walk.groups.length);
+                count += walk.groups.length;
+            }
+            boolean[] isEqual = recomputeGroups(walks, groups, output);
+            count = 0;
+            for (Walk walk : walks) {
+                count += walk.groups.length;
+                walk.advance(isEqual[count - 1]);
+            }
+            walks.removeIf(walk -> walk.index >= frames.size(walk.partition));
+        }
+    }
+
+    /** How far a partition has been recomputed. */
+    private final class Walk {
+        final int partition;
+        final int[] dirty;
+        int index;
+
+        /** Those that are being recomputed, from {@link #index} on. */
+        int[] groups = {};
+
+        private int wanted = 1;
+
+        Walk(int partition, int[] dirty) {
+            this.partition = partition;
+            this.dirty = dirty;
+            this.index = dirty[0];
+        }
+
+        void take(int maxGroups) {
+            groups = frames.groups(partition, index, Math.min(wanted, maxGroups));
+        }
+
+        /** @param isEqual whether the last group has the accumulators that it had */
+        void advance(boolean isEqual) {
+            index = isEqual ? nextAfter(index + groups.length - 1, dirty) : index + groups.length;
+            wanted = isEqual ? 1 : 2 * groups.length;
+        }
+
+        int groupBefore(int step) {
+            return step > 0 ? groups[step - 1] : index > 0 ? frames.group(partition, index - 1) : SortedFrames.NONE;
         }
     }
 
@@ -246,17 +284,13 @@ final class SortedOverOperator implements Spillable {
         return next < ascending.length ? ascending[next] : Integer.MAX_VALUE;
     }
 
-    /** Finds the aggregates of a group of each partition anew from those of the group before; tells which stay the same. */
-    private boolean[] recomputeGroups(int[] partitions, int[] indexes, int count, Output output) {
-        int[] groups = new int[count];
-        for (int i = 0; i < count; i++) {
-            groups[i] = frames.group(partitions[i], indexes[i]);
-        }
+    /** Computes the aggregates of the walks' groups again, each from those of the group before; tells which stay the same. */
+    private boolean[] recomputeGroups(List<Walk> walks, int[] groups, Output output) {
+        int count = groups.length;
         Column[] accumulatorsBefore = accumulators(groups, count);
         boolean[] overflowed = state.overflowing(groups, count);
         Column[] before = state.results(groups, count);
-        startFromGroupsBefore(partitions, indexes, groups, count);
-        accumulateRows(groups, count);
+        accumulateInOrder(walks);
         Column[] after = state.results(groups, count);
         boolean[] isEqual = TwoColumns.equalRows(accumulatorsBefore, accumulators(groups, count), count);
         Changes changes = new Changes();
@@ -285,19 +319,28 @@ final class SortedOverOperator implements Spillable {
         return state.withRemainders(state.accumulatorColumns(groups, count), groups, count);
     }
 
-    private void startFromGroupsBefore(int[] partitions, int[] indexes, int[] groups, int count) {
-        int[] from = new int[count];
-        int[] to = new int[count];
-        int copies = 0;
-        for (int i = 0; i < count; i++) {
-            state.reset(groups[i]);
-            if (indexes[i] > 0) {
-                from[copies] = frames.group(partitions[i], indexes[i] - 1);
-                to[copies++] = groups[i];
+    private void accumulateInOrder(List<Walk> walks) {
+        int[] groups = new int[walks.size()];
+        int[] from = new int[walks.size()];
+        int[] to = new int[walks.size()];
+        for (int step = 0; ; step++) {
+            int count = 0;
+            int copies = 0;
+            for (Walk walk : walks) {
+                if (step < walk.groups.length) {
+                    groups[count++] = walk.groups[step];
+                    state.reset(walk.groups[step]);
+                    from[copies] = walk.groupBefore(step);
+                    to[copies] = walk.groups[step];
+                    copies += from[copies] == SortedFrames.NONE ? 0 : 1;
+                }
             }
-        }
-        if (copies > 0) {
-            state.copySlots(from, to, copies);
+            if (count == 0) {
+                return;
+            } else if (copies > 0) {
+                state.copySlots(from, to, copies);
+            }
+            accumulateRows(groups, count);
         }
     }
 

@@ -121,7 +121,7 @@ public final class NumberKernels {
         requireDivisor(right.signum() != 0);
         int groups = group(left) - group(right) - (leadingGroup(left) <= leadingGroup(right) ? 1 : 0);
         int scale = Math.max(QUOTIENT_DIGITS - 4 * groups, Math.max(0, Math.max(left.scale(), right.scale())));
-        return left.divide(right, scale, RoundingMode.HALF_UP);
+        return SmallDecimals.divide(left, right, scale);
     }
 
     private static int group(BigDecimal value) {
@@ -129,7 +129,7 @@ public final class NumberKernels {
     }
 
     private static int leadingGroup(BigDecimal value) {
-        return value.abs().scaleByPowerOfTen(-4 * group(value)).intValue();
+        return (int) SmallDecimals.leadingDigits(value, value.precision() - value.scale() - 4 * group(value));
     }
 
     public static BigDecimal numericQuotient(BigDecimal left, BigDecimal right) {
