@@ -167,6 +167,19 @@ public final class ColumnVector {
                         : term.attribute().type().compareNumbers(number(left), number(right)));
     }
 
+    /** The same for a row and a cell. */
+    int compareWith(int row, @Nullable Object cell, SortKey term) {
+        if (isNull(row) || cell == null) {
+            return term.order(isNull(row), cell == null, 0);
+        }
+        return term.order(
+                false,
+                false,
+                cell instanceof byte[] other
+                        ? Arrays.compareUnsigned(data, start(row), (int) number(row), other, 0, other.length)
+                        : term.attribute().type().compareNumbers(number(row), (Long) cell));
+    }
+
     int size() {
         return size;
     }

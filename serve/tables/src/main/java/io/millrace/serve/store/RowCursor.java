@@ -7,11 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.PriorityQueue;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +33,7 @@ public final class RowCursor {
     private @Nullable Position current;
     private long visited;
     private int skippedSegments;
-    private Predicate<Part> isTooBad = part -> false;
-    private boolean hasSkippedWorseRows;
+    private @Nullable ScanCutoff cutoff;
 
     /** How far a run has been read. */
     private final class Position {
@@ -59,7 +54,11 @@ public final class RowCursor {
             while (taken < run.to() - run.from()) {
                 int position = run.isBackward() ? run.to() - 1 - taken++ : run.from() + taken++;
                 number = index == null ? position : index.row(position);
-                if (run.part().has(number)) {
+                if (!run.part().has(number)) {
+                    continue;
+                } else if (cutoff != null && cutoff.skips(reader, number)) {
+                    countVisit();
+                } else {
                     for (int i = 0; i < cells.length; i++) {
                         cells[i] = order.get(i).attribute().of(reader.row(number));
                     }
@@ -103,12 +102,8 @@ public final class RowCursor {
         onProgress = action;
     }
 
-    /**
-     * Has a scan that has not begun go through the segments in the order of their bounds, if the term is a column.
-     *
-     * @param contenders the values that are still wanted; a segment without any is skipped
-     */
-    void scanBestFirst(SortKey term, Supplier<Domain> contenders) {
+    /** Has a scan that has not begun go through the segments in the order of their bounds, if the term is a column. */
+    void scanBestFirst(SortKey term) {
         Attribute column = term.attribute();
         if (column.column() < 0) {
             return;
@@ -124,15 +119,20 @@ public final class RowCursor {
                             ? segment.derived().bounds(column, reader)
                             : Domain.all(column.type()));
         }
-        Function<Part, Domain> boundsOf =
-                part -> Objects.requireNonNull(bounds.get(part.segment().id()));
-        runs.sort(Comparator.comparing(run -> boundsOf.apply(run.part()), Domain.byFirstCell(term.descending())));
-        isTooBad = part -> boundsOf.apply(part).intersect(contenders.get()).isEmpty();
+        cutoff = new ScanCutoff(term, bounds);
+        runs.sort(Comparator.comparing(AccessPath.Run::part, cutoff.bestFirst()));
     }
 
-    /** Whether {@link #scanBestFirst} has left out any rows. */
+    /** After {@link #scanBestFirst}, has it leave out the rows that follow a cell of that term. */
+    void skipAfter(@Nullable Object cell) {
+        if (cutoff != null) {
+            cutoff.moveTo(cell);
+        }
+    }
+
+    /** Whether {@link #skipAfter} has left out any rows. */
     boolean hasSkippedWorseRows() {
-        return hasSkippedWorseRows;
+        return cutoff != null && cutoff.hasSkipped();
     }
 
     /** By how many terms of the selection's order the rows come sorted. */
@@ -234,10 +234,14 @@ public final class RowCursor {
         return count;
     }
 
-    private boolean passes(AccessPath.Run run, Row row) {
+    private void countVisit() {
         if (++visited % ROWS_PER_REPORT == 0) {
             onProgress.run();
         }
+    }
+
+    private boolean passes(AccessPath.Run run, Row row) {
+        countVisit();
         int alternative = run.alternative();
         return alternative < 0
                 ? where.matches(row)
@@ -265,9 +269,7 @@ public final class RowCursor {
                 ? current.reader
                 : snapshot.reader(run.part());
         Position opened = new Position(run, reader);
-        boolean isWorse = isTooBad.test(run.part());
-        hasSkippedWorseRows |= isWorse;
-        if (isWorse || (paths == null && !mayMatch(run.part(), reader))) {
+        if ((cutoff != null && cutoff.skips(run.part())) || (paths == null && !mayMatch(run.part(), reader))) {
             opened.taken = segment.size();
             skippedSegments++;
         }

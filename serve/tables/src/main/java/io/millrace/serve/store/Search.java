@@ -116,7 +116,7 @@ public final class Search {
      */
     private boolean collect(RowCursor cursor, boolean mayStop) {
         if (mayStop && cursor.isScan() && !order.isEmpty()) {
-            cursor.scanBestFirst(order.get(0), this::contenders);
+            cursor.scanBestFirst(order.get(0));
         }
         boolean comesInOrder = order.isEmpty()
                 && selection.where().isAll()
@@ -132,19 +132,14 @@ public final class Search {
                 break;
             } else if (!hasMore || !follows(row, worstFirst.element())) {
                 keep(row);
+                if (!order.isEmpty() && worstFirst.size() >= selection.limit()) {
+                    cursor.skipAfter(worstFirst.element().cells()[0]);
+                }
             }
         }
         visited += cursor.visited();
         hasMore |= cursor.hasSkippedWorseRows();
         return row == null && !cursor.hasSkippedWorseRows();
-    }
-
-    /** The values of the order's first term with which a row may still be on the page. */
-    private Domain contenders() {
-        SortKey first = order.get(0);
-        return worstFirst.size() < selection.limit() || worstFirst.isEmpty()
-                ? Domain.all(first.attribute().type())
-                : Domain.from(first.reversed(), worstFirst.element().cells()[0]);
     }
 
     private void keep(Row row) {
