@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Imports a {@link ShopDatabase}, keeps its views current through transactions and a restart, and compares them with PostgreSQL's. */
 public final class DatabaseBench {
     private static final String PROCESS = "server";
+ private static final int SETTLING_SECONDS = 5;
 
     private final Settings settings;
     private final Consumer<String> progress;
@@ -118,8 +119,7 @@ public final class DatabaseBench {
         progress.accept("Millrace: transactions ...");
         commitSteadily(); // warms up the code for updates
         Steady steady = commitSteadily();
-        Purchase purchase = new Purchase(
-                cpuMillisOfPurchase(), 1e3 * materialized.since(copied).cpuSeconds());
+        Purchase purchase = purchase(1e3 * materialized.since(copied).cpuSeconds());
         Footprint footprint = footprint(); // before the comparison loads DuckDB
         compare("before the restart");
 
@@ -186,15 +186,24 @@ public final class DatabaseBench {
         return new Steady(count, count / seconds, 1e3 * all.cpuSeconds() / count, all.seconds() - seconds);
     }
 
-    /** Each waits for the one before, so that no two share an epoch. */
-    private double cpuMillisOfPurchase() throws IOException, SQLException, InterruptedException {
+    /** Each waits for the one before, so that no two share an epoch. That takes a read of each view, whose cost is measured apart. */
+    private Purchase purchase(double postgresRefreshCpuMillis) throws IOException, SQLException, InterruptedException {
         int count = 2 * settings.seconds();
         Reading before = Reading.of(server.process());
         for (int i = 0; i < count; i++) {
             shop.commitPurchase();
             watcher.awaitCurrent();
         }
-        return 1e3 * Reading.of(server.process()).since(before).cpuSeconds() / count;
+        Reading changed = Reading.of(server.process());
+        TimeUnit.SECONDS.sleep(SETTLING_SECONDS); // so that the export and the compiler do not count for the reads
+        Reading settled = Reading.of(server.process());
+        for (int i = 0; i < count; i++) {
+            watcher.awaitCurrent();
+        }
+        return new Purchase(
+                1e3 * changed.since(before).cpuSeconds() / count,
+                1e3 * Reading.of(server.process()).since(settled).cpuSeconds() / count,
+                postgresRefreshCpuMillis);
     }
 
     private Footprint footprint() throws IOException, InterruptedException {

@@ -45,8 +45,21 @@ public record DatabaseResult(
     /** @param catchUpSeconds from the last commit until all views have been read with it */
     public record Steady(long transactions, double perSecond, double cpuMillisEach, double catchUpSeconds) {}
 
-    /** What one purchase costs the whole server, and what it costs PostgreSQL to compute all views again. */
-    public record Purchase(double cpuMillis, double postgresRefreshCpuMillis) {}
+    /**
+     * @param cpuMillis what one purchase and a read of each view cost the whole server
+     * @param readsCpuMillis the same without the purchase
+     */
+    public record Purchase(double cpuMillis, double readsCpuMillis, double postgresRefreshCpuMillis) {
+        private String text() {
+            double own = Math.max(1, cpuMillis - readsCpuMillis);
+            return String.format(
+                    Locale.ROOT,
+                    "%,.1f CPU ms: 1/%,.0f of PostgreSQL's to refresh the views; %,.1f CPU ms with a read of each view",
+                    own,
+                    postgresRefreshCpuMillis / own,
+                    cpuMillis);
+        }
+    }
 
     /** The CPU time of one execution. */
     public record Read(String name, double cpuMillis, double postgresCpuMillis) {
@@ -71,7 +84,7 @@ public record DatabaseResult(
                 memory        %,d MB of state and tables, of a budget of %,d MB; %,d MB resident
                 disk          %,d MB: %,.1f times the database
                 transactions  %,d at %,.1f a second, %,.1f CPU ms each; current %,.1f s after the last
-                one purchase  %,.1f CPU ms: 1/%,.0f of PostgreSQL's to refresh the views
+                one purchase  %s
                 restart       %s
                 reads         %s
                 rows          %,d compared, %s
@@ -91,8 +104,7 @@ public record DatabaseResult(
                 steady.perSecond(),
                 steady.cpuMillisEach(),
                 steady.catchUpSeconds(),
-                purchase.cpuMillis(),
-                purchase.postgresRefreshCpuMillis() / purchase.cpuMillis(),
+                purchase.text(),
                 restart.text(),
                 reads.stream().map(Read::text).collect(Collectors.joining("\n" + " ".repeat(14))),
                 comparedRows,
