@@ -263,6 +263,11 @@ public final class StateFolder implements AutoCloseable {
         mirror = newMirror;
     }
 
+    @SuppressWarnings("ReferenceEquality") // of a constant
+    public boolean hasMirror() {
+        return mirror != StateMirror.NONE;
+    }
+
     /** Something other than the records has changed that the next epoch depends on, so the mirror has to get all files before it. */
     public void invalidateMirror() {
         isMirrored = false;

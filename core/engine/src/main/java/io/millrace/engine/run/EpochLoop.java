@@ -461,6 +461,9 @@ public final class EpochLoop implements AutoCloseable {
             @Nullable Cut cut,
             List<Dataflow.Staged> corrections) {
         long startNanos = System.nanoTime();
+        if (lasting != null) {
+            lasting.beforeEpoch();
+        }
         Runnable onDelivery = counters.taking(batches);
         List<Dataflow.Input> inputs = dataflow.prepare(record, batches);
         long rows = 0;
@@ -479,7 +482,7 @@ public final class EpochLoop implements AutoCloseable {
         counters.ran(rows);
         pacing.ran(rows, catchUp.isInSight());
         if (lasting != null) {
-            lasting.took(record, rows, System.nanoTime() - startNanos);
+            lasting.took(record, rows);
         }
         List<Dataflow.SinkTime> times = dataflow.sinkTimes();
         Runnable publish = cuts.onCommit(cut, epoch, times);

@@ -91,6 +91,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
 
     private long rowsSinceSnapshot;
     private long computedNanosSinceSnapshot;
+    private long epochBeganNanos;
 
     private LastingState(
             StateSettings settings,
@@ -334,10 +335,14 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         keeper.start();
     }
 
+    void beforeEpoch() {
+        epochBeganNanos = settings.nanoTime().getAsLong();
+    }
+
     /** An epoch has taken this. */
-    void took(EpochRecord epoch, long rows, long computedNanos) {
+    void took(EpochRecord epoch, long rows) {
         rowsSinceSnapshot += rows;
-        computedNanosSinceSnapshot += computedNanos;
+        computedNanosSinceSnapshot += settings.nanoTime().getAsLong() - epochBeganNanos;
         if (hasSlot && rowsSinceSnapshot >= MANY_ROWS) {
             requestSnapshot();
         }
@@ -512,11 +517,15 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         }
     }
 
-    /** During a load, a snapshot is outdated at once, and keeps files on the disk that merges replace. */
+    /**
+     * During a load, a snapshot is outdated at once, and keeps files on the disk that merges replace. After little work, it costs more than it saves. But
+     * only a snapshot tells a pipeline with a mirror that another machine has taken over.
+     */
     private boolean isPremature() {
         StateKeeper.Saved last = keeper.last();
         return dataflow.stateMemory().rowCaches().isUnsettled()
                 || (last != null
+                        && !settings.folder().hasMirror()
                         && rowsSinceSnapshot < MANY_ROWS
                         && SnapshotCost.exceedsReplay(last.bytes(), computedNanosSinceSnapshot));
     }

@@ -2,15 +2,27 @@ package io.millrace.engine.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.data.Batch;
+import io.millrace.dataflow.Operator;
+import io.millrace.dataflow.OperatorContext;
+import io.millrace.dataflow.Output;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.Chance;
 import io.millrace.engine.recovery.SimulatedDisk;
+import io.millrace.engine.recovery.StateFolder;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When snapshots are taken, on a simulated clock. */
@@ -25,6 +37,7 @@ class SnapshotScheduleTest {
     private final SimulatedTopic topic = new SimulatedTopic(chance, true, false, false);
     private long nowMillis = 1_000;
     private long lastId;
+    private long nanos;
 
     @Test
     void anOutageOfASinkDoesNotPostponeLaterSnapshots() throws Exception {
@@ -63,15 +76,92 @@ class SnapshotScheduleTest {
         }
     }
 
+    /** An epoch of 100 ms each second outweighs a snapshot within one interval. */
+    @ParameterizedTest
+    @CsvSource({"0, false, true", "100, false, false", "0, true, false"})
+    void aSnapshotOfLargeStateWaitsUntilItSavesWork(long epochMillis, boolean hasMirror, boolean waits)
+            throws Exception {
+        log.addSplit();
+        StateFolder folder = folder();
+        if (hasMirror) {
+            folder.mirrorTo((path, isWhole) -> {});
+        }
+        Graph graph = graph();
+        List<GraphNode> nodes = new ArrayList<>(graph.nodes());
+        nodes.set(
+                1,
+                new GraphNode.OperatorNode(
+                        1,
+                        2,
+                        "Large",
+                        () -> new LargeState(epochMillis),
+                        1,
+                        nodes.get(1).inputs()));
+        try (EpochLoop loop = loop(folder, new Graph(nodes, graph.onError(), Map.of()))) {
+            loop.open();
+            run(loop, INTERVAL.multipliedBy(2), true);
+            long first = lastSnapshot(loop);
+
+            run(loop, INTERVAL.multipliedBy(2), true);
+            assertThat(lastSnapshot(loop) == first).isEqualTo(waits);
+
+            if (waits) {
+                run(loop, Duration.ofMinutes(5), true);
+                assertThat(lastSnapshot(loop)).isGreaterThan(first);
+            }
+        }
+    }
+
+    /** A shard that has seen a row has 17 MB. */
+    private final class LargeState implements Operator {
+        private final long epochMillis;
+        private int bytes;
+
+        LargeState(long epochMillis) {
+            this.epochMillis = epochMillis;
+        }
+
+        @Override
+        public void open(OperatorContext context) {}
+
+        @Override
+        public void process(int input, Batch batch, Output output) {
+            nanos += Duration.ofMillis(epochMillis).toNanos();
+            bytes = 17 << 20;
+            output.emit(batch);
+        }
+
+        @Override
+        public void snapshot(DataOutput out) throws IOException {
+            out.writeInt(bytes);
+            out.write(new byte[bytes]);
+        }
+
+        @Override
+        public void restore(DataInput in) throws IOException {
+            bytes = in.readInt();
+            in.readFully(new byte[bytes]);
+        }
+    }
+
     private EpochLoop loop() throws IOException {
-        SimulatedDisk disk = new SimulatedDisk(chance, SimulatedDisk.Fault.NONE, () -> nowMillis);
-        StateSettings state = new StateSettings(disk.open("numbers", 100, 1), INTERVAL.toMillis(), () -> 0, false);
-        PipelineSettings settings =
-                new PipelineSettings(1, 100, letters -> {}, () -> Instant.ofEpochMilli(nowMillis), state);
+        return loop(folder(), graph());
+    }
+
+    private StateFolder folder() throws IOException {
+        return new SimulatedDisk(chance, SimulatedDisk.Fault.NONE, () -> nowMillis).open("numbers", 100, 1);
+    }
+
+    private Graph graph() {
+        return SimulatedProgram.NUMBERS.graph(List.of(log.source(1, false)), List.of(topic.sink(all -> {})), () -> 0);
+    }
+
+    private EpochLoop loop(StateFolder folder, Graph graph) {
+        StateSettings state = new StateSettings(folder, INTERVAL.toMillis(), () -> nanos, false);
         return new EpochLoop(
                 "numbers",
-                SimulatedProgram.NUMBERS.graph(List.of(log.source(1, false)), List.of(topic.sink(all -> {})), () -> 0),
-                settings);
+                graph,
+                new PipelineSettings(1, 100, letters -> {}, () -> Instant.ofEpochMilli(nowMillis), state));
     }
 
     private static long lastSnapshot(EpochLoop loop) {
