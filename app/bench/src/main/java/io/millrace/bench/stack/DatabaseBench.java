@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Imports a {@link ShopDatabase}, keeps its views current through transactions and a restart, and compares them with PostgreSQL's. */
 public final class DatabaseBench {
     private static final String PROCESS = "server";
- private static final int SETTLING_SECONDS = 5;
+    private static final int SETTLING_SECONDS = 5;
 
     private final Settings settings;
     private final Consumer<String> progress;
