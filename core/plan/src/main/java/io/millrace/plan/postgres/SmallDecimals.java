@@ -36,7 +36,7 @@ final class SmallDecimals {
             missing -= digits;
         }
         quotient += 2 * remainder >= divisor ? 1 : 0;
-        return BigDecimal.valueOf(left.signum() * right.signum() * quotient, scale);
+        return BigDecimal.valueOf(left.signum() == right.signum() ? quotient : -quotient, scale);
     }
 
     /** The first significant digits, at most 18, as a number. Zeros follow the last one. */
