@@ -56,7 +56,8 @@ public final class RowCursor {
                 number = index == null ? position : index.row(position);
                 if (!run.part().has(number)) {
                     continue;
-                } else if (cutoff != null && cutoff.skips(reader, number)) {
+                }
+                if (cutoff != null && cutoff.skips(reader, number)) {
                     countVisit();
                 } else {
                     for (int i = 0; i < cells.length; i++) {
