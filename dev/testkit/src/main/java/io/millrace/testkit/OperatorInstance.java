@@ -148,11 +148,14 @@ final class OperatorInstance implements OperatorContext {
         return instance;
     }
 
-    /** The engine relies on {@link Operator#stateBytes} to find the operator that fills the heap. */
+    /**
+     * The engine relies on {@link Operator#stateBytes} to find the operator that fills the heap. A snapshot may be twice as large, since it has small
+     * numbers at their full width.
+     */
     void checkStateBytes() {
         long reported = operator.stateBytes();
         long written = snapshot().length;
-        if (reported + FIXED_SNAPSHOT_BYTES < written) {
+        if (2 * reported + FIXED_SNAPSHOT_BYTES < written) {
             throw new AssertionError(
                     "stateBytes() omits state: it reports " + reported + " bytes, but a snapshot has " + written);
         }
