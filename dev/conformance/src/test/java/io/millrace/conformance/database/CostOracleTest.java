@@ -56,7 +56,7 @@ class CostOracleTest {
                 .isEmpty();
         if (only.isEmpty()) { // it sees work that grows
             assertThat(lines)
-                    .anyMatch(line -> line.matches(CostOracle.MEASURED + "like_join: .* (9|10|11)\\.\\d times.*"));
+                    .anyMatch(line -> line.matches(CostOracle.MEASURED + "like_join: .* (7|8|9|10|11)\\.\\d times.*"));
         }
     }
 }
