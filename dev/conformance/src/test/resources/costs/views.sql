@@ -43,6 +43,8 @@ CREATE VIEW top_orders AS SELECT id, total FROM orders ORDER BY total DESC LIMIT
 CREATE VIEW top_of_ties AS SELECT id FROM orders ORDER BY status LIMIT 20;
 CREATE VIEW neighbors AS SELECT id, lag(total) OVER (PARTITION BY status ORDER BY number) FROM orders;
 CREATE VIEW moving_average AS SELECT id, avg(total) OVER (PARTITION BY status ORDER BY number ROWS 5 PRECEDING) FROM orders;
+CREATE VIEW neighbors_of_ties AS SELECT id, lag(total) OVER (PARTITION BY number % 2 ORDER BY status) FROM orders;
+CREATE VIEW highest_of_ties AS SELECT id, max(total) OVER (PARTITION BY number % 2 ORDER BY status ROWS UNBOUNDED PRECEDING) FROM orders;
 CREATE VIEW nth_order AS SELECT id, row_number() OVER (PARTITION BY customer_id ORDER BY number) FROM orders;
 CREATE VIEW levels AS WITH RECURSIVE chain (id, level) AS (SELECT id, 0 FROM staff WHERE id = 0 UNION ALL SELECT s.id, level + 1 FROM staff s JOIN chain c ON s.boss = c.id) SELECT * FROM chain;
 

@@ -99,6 +99,7 @@ import io.millrace.plan.WindowDeduplicate;
 import io.millrace.plan.WindowJoin;
 import io.millrace.plan.WindowRank;
 import io.millrace.plan.WindowTableFunction;
+import io.millrace.plan.changelog.Changes;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.changelog.RetainedResults;
 import io.millrace.plan.changelog.StructuredKeys;
@@ -116,6 +117,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -330,7 +332,13 @@ final class OperatorTable {
 
     private OperatorFactory joinFactory(PlanNode node) {
         if (node instanceof Join join) {
-            return JoinOperator.factory(join, input(join, 0), input(join, 1), upsertInputs(join), expressions);
+            return JoinOperator.factory(
+                    join,
+                    input(join, 0),
+                    input(join, 1),
+                    upsertInputs(join),
+                    inputsWith(join, changes -> !changes.updates() && !changes.deletes()),
+                    expressions);
         } else if (node instanceof DeltaJoin join) {
             return HostedOperators.deltaJoin(join, input(join, 0), input(join, 1), settings(join), expressions);
         } else if (node instanceof MultiJoin join) {
@@ -481,8 +489,12 @@ final class OperatorTable {
 
     /** The inputs of a node whose updates come without the row before. */
     private Set<Integer> upsertInputs(PlanNode node) {
+        return inputsWith(node, changes -> !changes.updateBefore());
+    }
+
+    private Set<Integer> inputsWith(PlanNode node, Predicate<Changes> kinds) {
         return IntStream.range(0, node.inputs().size())
-                .filter(input -> !sound.input(node, input).updateBefore())
+                .filter(input -> kinds.test(sound.input(node, input)))
                 .boxed()
                 .collect(Collectors.toSet());
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the row that a retraction removes from a side without a unique key. It is a cache: a search reads the newest rows of a key one by one, and
- * hashes them if they are many. So an insertion costs nothing here, and the hashed rows of a key are always its oldest.
+ * hashes them if they are many. So the hashed rows of a key are always its oldest. Long lists are also {@linkplain #added hashed as they grow}.
  */
 final class EqualRows {
     private static final int NONE = ChainHeads.NONE;
@@ -26,6 +26,12 @@ final class EqualRows {
     private static final int MAX_READ_ROWS = 64;
     private static final int MAX_ROWS_PER_BUCKET = 3;
     private static final int BYTES_PER_TABLE = 96;
+
+    /** One added row in 1,024 is sampled. */
+    private static final int SAMPLE_BITS = 10;
+
+    /** A shorter list is hashed by its first retraction. */
+    private static final int MIN_SAMPLED_LIST = 256;
 
     private final RowTable rows;
     private final RowChains chains;
@@ -84,6 +90,24 @@ final class EqualRows {
             }
         }
         return slot == NONE ? NONE : takeHashed(key, batch, row);
+    }
+
+    /**
+     * Hashes the long lists among those of a sample of new rows, so that the first retraction after a load need not hash a whole table.
+     *
+     * @param keys by row of the batch
+     * @param slots those of {@code batchRows[0, count)}, which have their values
+     */
+    void added(int[] keys, int[] batchRows, int[] slots, int count) {
+        for (int i = 0; i < count; i++) {
+            if ((slots[i] * 0x9E37_79B9) >>> (Integer.SIZE - SAMPLE_BITS) == 0) {
+                int key = keys[batchRows[i]];
+                if (tables.containsKey(key) || chains.count(key, MIN_SAMPLED_LIST) == MIN_SAMPLED_LIST) {
+                    chains.linkBothWays();
+                    hashNewRows(key);
+                }
+            }
+        }
     }
 
     private boolean isHashed(int slot) {

@@ -84,6 +84,7 @@ public final class JoinOperator implements Spillable {
             RowType leftType,
             RowType rightType,
             Set<Integer> upsertInputs,
+            Set<Integer> appendOnlyInputs,
             @Nullable Compiled<CompiledFilter> condition,
             @Nullable RangeCondition ranges) {
         JoinSpec spec = node.join();
@@ -110,8 +111,13 @@ public final class JoinOperator implements Spillable {
                     rightHasDegrees,
                     StateTtl.millis(node, 1))
         };
-        for (int input = 0; ranges != null && input < sides.length; input++) {
-            sides[input].indexBy(ranges, input);
+        for (int input = 0; input < sides.length; input++) {
+            if (ranges != null) {
+                sides[input].indexBy(ranges, input);
+            }
+            if (!appendOnlyInputs.contains(input)) {
+                sides[input].expectRetractions();
+            }
         }
         this.spilled = new SpilledSide[] {new SpilledSide(sides[0]), new SpilledSide(sides[1])};
         this.decisions = new JoinChanges[] {
@@ -126,10 +132,21 @@ public final class JoinOperator implements Spillable {
     /** @param upsertInputs those whose updates come without the row before */
     public static OperatorFactory factory(
             Join node, RowType leftType, RowType rightType, Set<Integer> upsertInputs, ExpressionCompiler compiler) {
+        return factory(node, leftType, rightType, upsertInputs, Set.of(), compiler);
+    }
+
+    /** @param appendOnlyInputs those that need no index for retractions */
+    public static OperatorFactory factory(
+            Join node,
+            RowType leftType,
+            RowType rightType,
+            Set<Integer> upsertInputs,
+            Set<Integer> appendOnlyInputs,
+            ExpressionCompiler compiler) {
         Compiled<CompiledFilter> condition =
                 JoinCondition.compile(node.join().nonEquiCondition(), leftType, rightType, compiler);
         RangeCondition ranges = RangeCondition.of(node.join().nonEquiCondition(), leftType, rightType, compiler);
-        return factory(node, leftType, rightType, upsertInputs, condition, ranges);
+        return factory(node, leftType, rightType, upsertInputs, appendOnlyInputs, condition, ranges);
     }
 
     /** @param condition over the columns of both inputs, left first; null if there is none besides the keys */
@@ -138,13 +155,15 @@ public final class JoinOperator implements Spillable {
             RowType leftType,
             RowType rightType,
             Set<Integer> upsertInputs,
+            Set<Integer> appendOnlyInputs,
             @Nullable Compiled<CompiledFilter> condition,
             @Nullable RangeCondition ranges) {
         boolean isRepeatable =
                 !StateTtl.isSet(node) && Volatility.isImmutable(node.join().nonEquiCondition());
         return OperatorFactory.withState(
                         "all rows of both inputs",
-                        () -> new JoinOperator(node, leftType, rightType, upsertInputs, condition, ranges),
+                        () -> new JoinOperator(
+                                node, leftType, rightType, upsertInputs, appendOnlyInputs, condition, ranges),
                         new JoinCost(node, leftType.getFieldCount(), ranges)::note)
                 .spilling()
                 .emittingResult(isRepeatable && JoinResult.isKept(node.join(), leftType, rightType))

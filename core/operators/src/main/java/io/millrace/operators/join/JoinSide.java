@@ -47,6 +47,8 @@ final class JoinSide implements ColdLists.Rows {
     /** Null if rows have a unique key, expire, or cannot be hashed. */
     private final @Nullable EqualRows equalRows;
 
+    private boolean expectsRetractions;
+
     /** By row: how many rows of the other side it matches. */
     private final IntPages degrees = new IntPages(0);
 
@@ -96,6 +98,10 @@ final class JoinSide implements ColdLists.Rows {
     /** Called before it has rows. */
     void indexBy(RangeCondition condition, int input) {
         ranges = new RangeIndex(condition, input, rows, chains);
+    }
+
+    void expectRetractions() {
+        expectsRetractions = true;
     }
 
     /** Null unless the join has a {@link RangeCondition}. */
@@ -224,12 +230,12 @@ final class JoinSide implements ColdLists.Rows {
                 newRows[added] = row;
                 newSlots[added++] = slot;
             } else {
-                rows.set(newSlots, batch, newRows, added);
+                copyRows(batch, keys, newRows, added);
                 added = 0;
                 retract(keys[row], batch, row);
             }
         }
-        rows.set(newSlots, batch, newRows, added);
+        copyRows(batch, keys, newRows, added);
         if (equalRows != null) {
             equalRows.endBatch();
         }
@@ -249,7 +255,14 @@ final class JoinSide implements ColdLists.Rows {
                 degrees.set(newSlots[i], degreesByRow[batchRows[i]]);
             }
         }
+        copyRows(batch, keys, batchRows, count);
+    }
+
+    private void copyRows(Batch batch, int[] keys, int[] batchRows, int count) {
         rows.set(newSlots, batch, batchRows, count);
+        if (expectsRetractions && equalRows != null) {
+            equalRows.added(keys, batchRows, newSlots, count);
+        }
     }
 
     /** Where a row that is added goes: to a new place, or to that of the one it replaces. */

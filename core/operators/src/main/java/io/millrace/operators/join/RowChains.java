@@ -139,7 +139,11 @@ final class RowChains {
         return newer.get(row);
     }
 
-    private void linkBothWays() {
+    /** Prepares for removals from long lists. */
+    void linkBothWays() {
+        if (isTwoWay) {
+            return;
+        }
         isTwoWay = true;
         newer.ensureCapacity(older.capacity());
         for (int row = 0; row < older.capacity(); row++) {

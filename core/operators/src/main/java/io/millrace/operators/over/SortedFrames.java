@@ -1,9 +1,9 @@
 package io.millrace.operators.over;
 
 import io.millrace.data.Batch;
-import io.millrace.operators.RowTrees;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.SortOrder;
+import io.millrace.operators.SortedTrees;
 import io.millrace.spill.RecordWriter;
 import io.millrace.state.Members;
 import io.millrace.state.RowTable;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -42,18 +41,10 @@ final class SortedFrames {
     // By group.
     private int[] firstRows = {};
     private int[] lastRows = {};
-    private final RowTrees trees = new RowTrees(group -> {});
-
-    /** Orders the groups with equal sort keys. Only their order matters, so they are not stored. */
-    private long[] arrivals = {};
-
-    private long nextArrival;
+    private final SortedTrees trees;
     private int[] freeGroups = {};
     private int freeGroupCount;
     private int groupLimit;
-
-    // By partition.
-    private int[] roots = {};
 
     // What the present epoch did: empty between epochs.
     private final Map<Integer, PeerIndex> peerIndexes = new TreeMap<>();
@@ -72,6 +63,7 @@ final class SortedFrames {
         this.rows = new RowTable(plan.rowTypes());
         this.order = new SortOrder(plan.order(), rows);
         this.isRows = plan.isRows();
+        this.trees = new SortedTrees(rows, order, group -> firstRows[group]);
         this.allColumns = IntStream.range(0, plan.rowTypes().size()).toArray();
     }
 
@@ -86,7 +78,7 @@ final class SortedFrames {
 
     /** Makes partitions below {@code limit} usable. */
     void ensureCapacity(int limit) {
-        roots = SlotArrays.grow(roots, limit, RowTrees.NONE);
+        trees.ensurePartitions(limit);
         firstDirty = SlotArrays.grow(firstDirty, limit, NONE);
     }
 
@@ -96,11 +88,11 @@ final class SortedFrames {
     }
 
     int size(int partition) {
-        return trees.size(roots[partition]);
+        return trees.size(partition);
     }
 
     int group(int partition, int index) {
-        return trees.rowAt(roots[partition], index);
+        return trees.get(partition, index);
     }
 
     int[] groups(int partition) {
@@ -108,7 +100,7 @@ final class SortedFrames {
     }
 
     int[] groups(int partition, int from, int maxCount) {
-        return trees.rows(roots[partition], from, from + Math.min(maxCount, size(partition) - from));
+        return trees.nodes(partition, from, maxCount);
     }
 
     int firstRow(int group) {
@@ -131,19 +123,12 @@ final class SortedFrames {
             isDirty[group] = false;
             if (firstRows[group] != NONE) {
                 count--;
-                indexes[count] = isAll ? count : trees.countWhile(roots[partition], isBefore(group));
+                indexes[count] = isAll ? count : trees.position(partition, group);
             }
         }
         firstDirty[partition] = NONE;
         Arrays.sort(indexes);
         return indexes;
-    }
-
-    private IntPredicate isBefore(int group) {
-        return other -> {
-            int comparison = order.compareSlots(firstRows[other], firstRows[group]);
-            return comparison < 0 || (comparison == 0 && arrivals[other] < arrivals[group]);
-        };
     }
 
     boolean isNewGroup(int group) {
@@ -169,13 +154,12 @@ final class SortedFrames {
         }
         births[slot] = (byte) (batch.rowKind(row) + 1);
         nexts[slot] = NONE;
-        int group = isRows ? NONE : trees.find(roots[partition], other -> order.compare(row, firstRows[other]));
+        int group = isRows ? NONE : trees.findTie(partition, row);
         if (group == NONE) {
             group = newGroup();
             firstRows[group] = slot;
             isNewGroup[group] = true;
-            roots[partition] =
-                    trees.insert(roots[partition], group, other -> order.compare(row, firstRows[other]) >= 0);
+            trees.add(partition, group);
         } else {
             nexts[lastRows[group]] = slot;
         }
@@ -186,7 +170,6 @@ final class SortedFrames {
     private int newGroup() {
         int group = freeGroupCount > 0 ? freeGroups[--freeGroupCount] : groupLimit++;
         ensureGroupCapacity();
-        arrivals[group] = nextArrival++;
         return group;
     }
 
@@ -197,8 +180,6 @@ final class SortedFrames {
             isDirty = Arrays.copyOf(isDirty, firstRows.length);
             isNewGroup = Arrays.copyOf(isNewGroup, firstRows.length);
             nextDirty = Arrays.copyOf(nextDirty, firstRows.length);
-            arrivals = Arrays.copyOf(arrivals, firstRows.length);
-            trees.ensureCapacity(firstRows.length);
         }
     }
 
@@ -213,43 +194,42 @@ final class SortedFrames {
     /** Takes out the first row that equals a row of a batch; tells which by {@code removed}, or gives it no row. */
     void remove(int partition, Batch batch, int row, Removed removed) {
         removed.row = NONE;
-        int size = size(partition);
-        int first = trees.countWhile(roots[partition], other -> order.compare(row, firstRows[other]) > 0);
-        int[] window = {};
-        for (int index = first, start = first; index < size; index++) {
-            if (index - start == window.length) { // doubling keeps a search among ties linear
-                start = index;
-                window = groups(partition, start, 2 * window.length + 1);
+        if (isRows) {
+            int index = trees.findEqual(partition, batch, row);
+            if (index >= 0) {
+                int group = group(partition, index);
+                unlink(partition, group, NONE, firstRows[group], removed);
             }
-            int group = window[index - start];
-            if (order.compare(row, firstRows[group]) != 0) {
-                return;
+        } else {
+            int group = trees.findTie(partition, row);
+            if (group != NONE) {
+                removePeer(partition, group, batch, row, removed);
             }
-            PeerIndex peers = peerIndexes.isEmpty() ? null : peerIndexes.get(group);
-            int slot = peers == null ? NONE : peers.take(batch, row);
-            int previous = peers == null || slot == NONE ? NONE : peers.previous();
-            int passed = 0;
-            if (slot == NONE) {
-                for (slot = firstRows[group];
-                        slot != NONE && !rows.rowEquals(slot, batch, allColumns, row);
-                        slot = nexts[slot]) {
-                    previous = slot;
-                    passed++;
-                }
+        }
+    }
+
+    private void removePeer(int partition, int group, Batch batch, int row, Removed removed) {
+        PeerIndex peers = peerIndexes.isEmpty() ? null : peerIndexes.get(group);
+        int slot = peers == null ? NONE : peers.take(batch, row);
+        int previous = peers == null || slot == NONE ? NONE : peers.previous();
+        int passed = 0;
+        if (slot == NONE) {
+            for (slot = firstRows[group];
+                    slot != NONE && !rows.rowEquals(slot, batch, allColumns, row);
+                    slot = nexts[slot]) {
+                previous = slot;
+                passed++;
             }
-            if (slot != NONE) {
-                removed.row = slot;
-                removed.group = group;
-                removed.isGroupEmpty = unlink(partition, index, group, previous, slot);
-                if (passed > LONG_SEARCH_ROWS && ++longSearches % LONG_SEARCHES_PER_INDEX == 0) {
-                    peerIndexes.put(
-                            group,
-                            new PeerIndex(
-                                    rows,
-                                    IntStream.iterate(firstRows[group], each -> each != NONE, this::next)
-                                            .toArray()));
-                }
-                return;
+        }
+        if (slot != NONE) {
+            unlink(partition, group, previous, slot, removed);
+            if (passed > LONG_SEARCH_ROWS && ++longSearches % LONG_SEARCHES_PER_INDEX == 0) {
+                peerIndexes.put(
+                        group,
+                        new PeerIndex(
+                                rows,
+                                IntStream.iterate(firstRows[group], each -> each != NONE, this::next)
+                                        .toArray()));
             }
         }
     }
@@ -267,7 +247,19 @@ final class SortedFrames {
         boolean isGroupEmpty;
     }
 
-    private boolean unlink(int partition, int index, int group, int previous, int slot) {
+    private void unlink(int partition, int group, int previous, int slot, Removed removed) {
+        removed.row = slot;
+        removed.group = group;
+        removed.isGroupEmpty = previous == NONE && nexts[slot] == NONE;
+        if (removed.isGroupEmpty) {
+            int index = trees.position(partition, group);
+            trees.remove(partition, index);
+            if (index < size(partition)) {
+                markDirty(partition, group(partition, index));
+            }
+        } else {
+            markDirty(partition, group);
+        }
         if (previous != NONE) {
             nexts[previous] = nexts[slot];
         } else {
@@ -276,14 +268,6 @@ final class SortedFrames {
         if (lastRows[group] == slot) {
             lastRows[group] = previous;
         }
-        boolean isEmpty = firstRows[group] == NONE;
-        if (isEmpty) {
-            roots[partition] = trees.remove(roots[partition], index);
-        }
-        if (index < size(partition)) {
-            markDirty(partition, isEmpty ? group(partition, index) : group);
-        }
-        return isEmpty;
     }
 
     void freeRow(int row) {
@@ -305,7 +289,7 @@ final class SortedFrames {
             }
             freeGroup(group);
         }
-        roots[partition] = RowTrees.NONE;
+        trees.fill(partition, new int[0]);
     }
 
     /** The rows of a group are not new any more. */
@@ -341,7 +325,7 @@ final class SortedFrames {
             int partition = groups.owners()[i];
             added[i] = newGroup();
             firstRows[added[i]] = NONE;
-            roots[partition] = trees.insert(roots[partition], added[i], other -> true);
+            trees.append(partition, added[i]);
         }
         Members.In members = Members.In.ofLists(added, added.length, groups.records());
         int[] read = rows.read(members.records(), members.count());
@@ -358,8 +342,8 @@ final class SortedFrames {
 
     long sizeBytes() {
         long bytes = rows.sizeBytes() + (long) nexts.length * Integer.BYTES;
-        bytes += (long) firstRows.length * (3 * Integer.BYTES + Long.BYTES + 2);
-        return bytes + trees.sizeBytes() + 2L * Integer.BYTES * roots.length;
+        bytes += (long) firstRows.length * (3 * Integer.BYTES + 2);
+        return bytes + trees.sizeBytes() + (long) Integer.BYTES * firstDirty.length;
     }
 
     /** Bytes: rows with their links; groups: limit, ends of each, those free; partitions: number of groups and which. */
@@ -392,9 +376,8 @@ final class SortedFrames {
             int[] list = new int[in.readInt()];
             for (int i = 0; i < list.length; i++) {
                 list[i] = in.readInt();
-                arrivals[list[i]] = nextArrival++;
             }
-            roots[partition] = trees.build(list, 0, list.length);
+            trees.fill(partition, list);
         }
     }
 }

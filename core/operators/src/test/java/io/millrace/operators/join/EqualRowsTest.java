@@ -36,7 +36,7 @@ class EqualRowsTest {
                 .seeds(2);
         Random random = new Random(type.name().hashCode());
         List<Object[]> rows = new ArrayList<>();
-        for (int size : new int[] {100, 90, 330, 20, 150, 110}) {
+        for (int size : new int[] {100, 90, 330, 20, 700, 110}) {
             List<TestRow> changes = new ArrayList<>();
             while (rows.size() < size) {
                 rows.add(new Object[] {

@@ -99,7 +99,7 @@ class JoinOperatorTest {
                 leftKeys,
                 rightKeys);
         return OperatorHarness.of(
-                JoinOperator.factory(node, LEFT, RIGHT, upsertInputs, condition, null), output, LEFT, RIGHT);
+                JoinOperator.factory(node, LEFT, RIGHT, upsertInputs, Set.of(), condition, null), output, LEFT, RIGHT);
     }
 
     private static OperatorHarness harness(JoinType type) {

@@ -78,7 +78,7 @@ class RangeJoinTest {
                 }
             };
             RangeCondition ranges = isIndexed ? RangeCondition.of(condition, ROW, ROW, Calls.EXPRESSIONS) : null;
-            operator = JoinOperator.factory(node, ROW, ROW, upserts, counting, ranges)
+            operator = JoinOperator.factory(node, ROW, ROW, upserts, Set.of(), counting, ranges)
                     .create();
             output = node.outputType();
         }
