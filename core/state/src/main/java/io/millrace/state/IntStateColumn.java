@@ -48,6 +48,20 @@ public final class IntStateColumn extends StateColumn {
     }
 
     @Override
+    void checkEqual(int[] slots, Column other, int count) {
+        if (isAnyNull() || other.nulls() != null) {
+            super.checkEqual(slots, other, count);
+            return;
+        }
+        int[] wanted = ((IntColumn) other).values();
+        for (int row = 0; row < count; row++) {
+            if (slots[row] >= 0 && values.get(slots[row]) != wanted[row]) {
+                slots[row] = -1;
+            }
+        }
+    }
+
+    @Override
     public IntColumn gather(int[] slots, int count) {
         return new IntColumn(values.gather(slots, count), gatherNulls(slots, count), count);
     }

@@ -137,6 +137,10 @@ final class BatchWriter {
                 sum += vectors[column].touch(stored);
             }
         }
+        int last = cells.layout().visibleColumns() - 1; // which sequenceIfSame compares first
+        for (int i = 0; last >= 0 && i < count; i++) {
+            sum += table.segmentAt(locations[i]).vectors()[last].touch(locations[i] & ROW_MASK);
+        }
         keys.consume(sum);
     }
 

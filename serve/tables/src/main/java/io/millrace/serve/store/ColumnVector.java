@@ -451,6 +451,15 @@ public final class ColumnVector {
         return new ColumnVector(hasBytes, width, base, size, numbers, data, flags);
     }
 
+    boolean isConstant() {
+        return width == 0;
+    }
+
+    /** The least number of a growing vector. */
+    long leastAdded() {
+        return min;
+    }
+
     /** Of a growing vector with at least one row. */
     ColumnVector packed() {
         int bytes = (Long.SIZE - Long.numberOfLeadingZeros(max - min) + 7) / 8;

@@ -180,6 +180,9 @@ final class SegmentWriter {
     }
 
     private void noteOffsets(ColumnVector partitions, ColumnVector offsets, int from) {
+        if (partitions.isConstant() && mayHaveRowsBefore((int) partitions.number(0), offsets.leastAdded() + 1)) {
+            return;
+        }
         for (int row = from; row < size; ) {
             int partition = (int) partitions.number(row);
             long least = Long.MAX_VALUE;
