@@ -1,7 +1,6 @@
 package io.millrace.spill;
 
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -33,9 +32,7 @@ public final class MemoryPool {
 
     /** What the pools of the process hold. */
     static long bytesOfProcess() {
-        return Stream.of(READ_AHEAD, SHARED_EVENTS, OUTPUT, SNAPSHOTS)
-                .mapToLong(MemoryPool::usedBytes)
-                .sum();
+        return READ_AHEAD.usedBytes() + SHARED_EVENTS.usedBytes() + OUTPUT.usedBytes() + SNAPSHOTS.usedBytes();
     }
 
     long usedBytes() {

@@ -39,9 +39,13 @@ public final class IntPages {
 
     /** Makes the slots {@code [0, slots)} usable. */
     public void ensureCapacity(int slots) {
-        if (slots <= capacity) {
-            return;
+        if (slots > capacity) {
+            grow(slots);
         }
+    }
+
+    /** Apart from the check, so that the compiler inlines that. */
+    private void grow(int slots) {
         if (capacity < PAGE_SLOTS) {
             growFirst(Math.min(PAGE_SLOTS, IntPages.roundUp(slots)));
         }
@@ -147,5 +151,16 @@ public final class IntPages {
     /** Bytes held. */
     public long sizeBytes() {
         return (long) capacity * Integer.BYTES;
+    }
+
+    /** See {@link StateColumn#checkEqual}. */
+    void checkEqual(int[] slots, long[] wanted, int count) {
+        int[][] from = pages;
+        for (int row = 0; row < count; row++) {
+            int slot = slots[row];
+            if (slot >= 0 && from[slot >>> PAGE_BITS][slot & PAGE_MASK] != wanted[row]) {
+                slots[row] = -1;
+            }
+        }
     }
 }

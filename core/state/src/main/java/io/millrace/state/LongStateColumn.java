@@ -82,10 +82,10 @@ public final class LongStateColumn extends StateColumn {
             return;
         }
         long[] wanted = ((LongColumn) other).values();
-        for (int row = 0; row < count; row++) {
-            if (slots[row] >= 0 && get(slots[row]) != wanted[row]) {
-                slots[row] = -1;
-            }
+        if (narrow != null) {
+            narrow.checkEqual(slots, wanted, count);
+        } else {
+            values.checkEqual(slots, wanted, count);
         }
     }
 

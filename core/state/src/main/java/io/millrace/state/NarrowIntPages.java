@@ -33,26 +33,33 @@ final class NarrowIntPages {
 
     /** See {@link IntPages#set(int[], int[], int[], int)}. */
     void set(int[] slots, int[] values, int[] rows, int count) {
+        if (wide != null) {
+            wide.set(slots, values, rows, count);
+            return;
+        }
         int lostBits = 0;
-        for (int i = 0; wide == null && i < count; i++) {
+        for (int i = 0; i < count; i++) {
             int value = values[rows[i]];
             lostBits |= value ^ (short) value;
             pages[slots[i] >>> PAGE_BITS][slots[i] & PAGE_MASK] = (short) value;
         }
-        if (wide != null || lostBits != 0) {
+        if (lostBits != 0) {
             widened().set(slots, values, rows, count);
         }
     }
 
     /** The same for longs. Returns false if any of them was truncated to an int. */
     boolean trySet(int[] slots, long[] values, int[] rows, int count) {
+        if (wide != null) {
+            return wide.trySet(slots, values, rows, count);
+        }
         long lostBits = 0;
-        for (int i = 0; wide == null && i < count; i++) {
+        for (int i = 0; i < count; i++) {
             long value = values[rows[i]];
             lostBits |= value ^ (short) value;
             pages[slots[i] >>> PAGE_BITS][slots[i] & PAGE_MASK] = (short) value;
         }
-        return (wide == null && lostBits == 0) || widened().trySet(slots, values, rows, count);
+        return lostBits == 0 || widened().trySet(slots, values, rows, count);
     }
 
     private IntPages widened() {
@@ -140,5 +147,20 @@ final class NarrowIntPages {
 
     long sizeBytes() {
         return wide != null ? wide.sizeBytes() : (long) capacity * Short.BYTES;
+    }
+
+    /** See {@link StateColumn#checkEqual}. */
+    void checkEqual(int[] slots, long[] wanted, int count) {
+        if (wide != null) {
+            wide.checkEqual(slots, wanted, count);
+            return;
+        }
+        short[][] from = pages;
+        for (int row = 0; row < count; row++) {
+            int slot = slots[row];
+            if (slot >= 0 && from[slot >>> PAGE_BITS][slot & PAGE_MASK] != wanted[row]) {
+                slots[row] = -1;
+            }
+        }
     }
 }

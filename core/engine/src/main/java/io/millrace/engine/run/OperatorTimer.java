@@ -15,14 +15,19 @@ final class OperatorTimer {
     private static final LongSupplier THREAD_CPU =
             THREADS.isCurrentThreadCpuTimeSupported() ? THREADS::getCurrentThreadCpuTime : System::nanoTime;
 
+    private static final ThreadLocal<OperatorTimer> OF_THREAD =
+            ThreadLocal.withInitial(() -> new OperatorTimer(System::nanoTime, THREAD_CPU));
+
     private final LongSupplier wallClock;
     private final LongSupplier cpuClock;
     private long wallNanos;
     private long cpuNanos;
 
-    /** For the calling thread. */
-    OperatorTimer() {
-        this(System::nanoTime, THREAD_CPU);
+    /** The timer of the calling thread, whose next lap begins now. */
+    static OperatorTimer start() {
+        OperatorTimer timer = OF_THREAD.get();
+        var unused = timer.lap();
+        return timer;
     }
 
     OperatorTimer(LongSupplier wallClock, LongSupplier cpuClock) {
@@ -37,10 +42,13 @@ final class OperatorTimer {
         long now = wallClock.getAsLong();
         long used = now - wallNanos;
         if (used > LONG_NANOS) {
-            used = Math.max(0, Math.min(used, cpuClock.getAsLong() - cpuNanos));
+            long cpuNow = cpuClock.getAsLong();
+            used = Math.max(0, Math.min(used, cpuNow - cpuNanos));
+            cpuNanos = cpuNow;
+        } else {
+            cpuNanos += used;
         }
         wallNanos = now;
-        cpuNanos += used;
         return used;
     }
 }

@@ -154,7 +154,7 @@ final class SliceLog {
             }
         }
         messages.deliver();
-        shard.running.forEach(instance -> instance.run(new OperatorTimer()));
+        shard.running.forEach(instance -> instance.run(OperatorTimer.start()));
         discardOutput(shard);
         dataflow.endEpoch();
     }

@@ -12,7 +12,7 @@ import java.util.function.IntFunction;
 record Task(List<Instance> instances) implements Runnable {
     @Override
     public void run() {
-        OperatorTimer timer = new OperatorTimer();
+        OperatorTimer timer = OperatorTimer.start();
         for (Instance instance : instances) {
             instance.run(timer);
         }

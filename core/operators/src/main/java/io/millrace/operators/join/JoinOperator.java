@@ -261,11 +261,38 @@ public final class JoinOperator implements Spillable {
      */
     private int addCandidatesFrom(int input, Batch batch, int from) {
         Replacements replaced = replacements[input];
-        int row = from;
+        JoinSide other = sides[1 - input];
+        RangeIndex ranges = other.ranges();
+        boolean isPlain = batch.rowKinds() == null
+                && replaced == null
+                && matchableCount == batch.size()
+                && (ranges == null || ranges.isEmpty());
+        int row = isPlain ? addShortLists(input, batch.size(), from) : from;
+        spilled[1 - input].countProbes(row - from);
         while (row < batch.size()
                 && (matches.count() < Limits.BATCH_ROWS || (replaced != null && replaced.isReplacement(row)))
                 && addCandidates(input, batch, row)) {
             row++;
+        }
+        return row;
+    }
+
+    /** The usual case of {@link #addCandidatesFrom}: insertions whose lists are in memory, and too short for an index. Returns the first other row. */
+    private int addShortLists(int input, int size, int from) {
+        SpilledSide cold = spilled[1 - input];
+        RowChains chains = sides[1 - input].chains();
+        int shortList = cold.longList() / INDEXED_LIST_DIVISOR;
+        int row = from;
+        for (; row < size && matches.count() < Limits.BATCH_ROWS && !cold.mayHaveColdRows(keySlots[row]); row++) {
+            int first = matches.count();
+            for (int slot = chains.newest(keySlots[row]); slot >= 0; slot = chains.older(slot)) {
+                if (matches.count() - first == shortList) {
+                    matches.truncate(first);
+                    return row;
+                }
+                matches.add(Batch.INSERT, row, slot);
+            }
+            matches.reverseOthers(first);
         }
         return row;
     }

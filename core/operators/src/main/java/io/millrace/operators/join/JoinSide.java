@@ -246,7 +246,7 @@ final class JoinSide implements ColdLists.Rows {
         newSlots = SlotArrays.scratch(newSlots, count);
         rows.allocate(newSlots, count);
         chains.add(keys, batchRows, newSlots, count);
-        for (int i = 0; ranges != null && i < count; i++) {
+        for (int i = 0; ranges != null && !ranges.isEmpty() && i < count; i++) {
             ranges.put(keys[batchRows[i]], newSlots[i], false, batch, batchRows[i]);
         }
         if (hasDegrees) {

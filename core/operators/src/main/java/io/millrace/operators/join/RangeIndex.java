@@ -93,6 +93,11 @@ final class RangeIndex {
         points = null;
     }
 
+    /** Whether it follows no key. */
+    boolean isEmpty() {
+        return keys.isEmpty();
+    }
+
     boolean covers(int key) {
         Key known = keys.isEmpty() ? null : keys.get(key);
         return known != null && known.tree != null;

@@ -69,6 +69,11 @@ final class SpilledSide {
         return cold.has(key);
     }
 
+    /** Counts searches that did not ask {@link #hasColdRows}. */
+    void countProbes(int count) {
+        probes += count;
+    }
+
     private void loadIfShort(int key) {
         if (cold.has(key) && !staysLong.get(key)) {
             ColdList list = cold.list(key);
