@@ -145,6 +145,24 @@ public final class AccessFolder {
         write(USERS, new String(Users.written(users.values()), StandardCharsets.UTF_8));
     }
 
+    public Path userFile() {
+        return folder.resolve(USERS);
+    }
+
+    /**
+     * Takes the users of another machine.
+     *
+     * @param json the content of its {@link #userFile}
+     * @param keepsOwn whether those that are here stay as they are
+     */
+    public void restoreUsers(String json, boolean keepsOwn) throws IOException {
+        Map<String, User> users = Users.parse(json.getBytes(StandardCharsets.UTF_8));
+        if (keepsOwn) {
+            users.putAll(users());
+        }
+        write(USERS, new String(Users.written(users.values()), StandardCharsets.UTF_8));
+    }
+
     /** Lets a user in no more. */
     public void removeUser(String name) throws IOException {
         require(name);

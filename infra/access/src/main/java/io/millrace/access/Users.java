@@ -85,8 +85,12 @@ public final class Users {
     }
 
     static Map<String, User> read(Path file) throws IOException {
+        return parse(Files.readAllBytes(file));
+    }
+
+    static Map<String, User> parse(byte[] json) throws IOException {
         Map<String, User> users = new TreeMap<>();
-        for (JsonNode entry : JSON.readTree(Files.readAllBytes(file)).path("users")) {
+        for (JsonNode entry : JSON.readTree(json).path("users")) {
             String name = entry.path("name").asText();
             if (!User.canBe(name)) {
                 throw new IOException("'" + name + "' is not a valid user name");

@@ -70,7 +70,9 @@ final class DiskGuard {
 
     /** @param space which is low */
     static void check(String topic, DiskSpace space) {
-        if (RESULTS.stream().anyMatch(topic::startsWith) || topic.equals(InternalTopics.DEAD_LETTERS)) {
+        if (topic.startsWith(InternalTopics.CATALOG_PREFIX)) {
+            return; // DROP has to work on a full disk
+        } else if (RESULTS.stream().anyMatch(topic::startsWith) || topic.equals(InternalTopics.DEAD_LETTERS)) {
             if (space.isCritical()) {
                 throw new KafkaStorageException(space.problem());
             }

@@ -20,15 +20,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -190,6 +195,31 @@ public final class Topics implements AutoCloseable {
     public void delete(String name) {
         try {
             await(admin().deleteTopics(List.of(name)).topicNameValues().get(name));
+            awaitListed(name, false);
+        } catch (ExecutionException e) {
+            throw explain("delete", name, e.getCause());
+        }
+    }
+
+    /** The ids of some topics, by name. */
+    public Map<String, Uuid> ids(Predicate<String> isWanted) {
+        try {
+            return await(admin().listTopics().listings()).stream()
+                    .filter(topic -> isWanted.test(topic.name()))
+                    .collect(Collectors.toMap(TopicListing::name, TopicListing::topicId));
+        } catch (ExecutionException e) {
+            throw failed("list the topics", e.getCause());
+        }
+    }
+
+    /** Removes a topic only if it still has this id. A broker that has no ids deletes it by name. */
+    public void delete(String name, Uuid id) {
+        if (Uuid.ZERO_UUID.equals(id)) {
+            delete(name);
+            return;
+        }
+        try {
+            await(admin().deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all());
             awaitListed(name, false);
         } catch (ExecutionException e) {
             throw explain("delete", name, e.getCause());

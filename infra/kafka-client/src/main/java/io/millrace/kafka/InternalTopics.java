@@ -50,6 +50,9 @@ public final class InternalTopics {
     /** Starts the topics in which a rename stages rows, and the {@linkplain ServedFormat#versionTopic version topics} of earlier releases. */
     public static final String VERSION_PREFIX = "millrace.version.";
 
+    /** Followed by the id of a project: its catalog. Installations on external clusters have all rights to the shorter prefix already. */
+    public static final String CATALOG_PREFIX = VERSION_PREFIX + "catalog-";
+
     /** Followed by the name of a table whose events are ingested into the log before they are read. */
     public static final String FEED_PREFIX = "millrace.feed.";
 

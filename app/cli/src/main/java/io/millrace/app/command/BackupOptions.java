@@ -2,6 +2,7 @@ package io.millrace.app.command;
 
 import io.millrace.app.backup.BackupRepository;
 import io.millrace.app.backup.Backups;
+import io.millrace.app.backup.SharedCatalogKey;
 import io.millrace.app.backup.StateStore;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineStates;
@@ -57,6 +58,8 @@ final class BackupOptions {
         }
         StateStore store = StateStore.open(
                 resolve(project, stateStore), states.tableFolder().resolveSibling("pipelines"), notices);
+        var unused = SharedCatalogKey.fetch(
+                resolve(project, stateStore), states.tableFolder().resolveSibling(""));
         states.mirrorTo(store);
         return store;
     }

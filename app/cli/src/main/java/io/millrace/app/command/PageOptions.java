@@ -89,6 +89,12 @@ final class PageOptions {
         return secure == null ? AccessFolder.of(project) : secure;
     }
 
+    /** Null if the users are kept outside the project. */
+    @Nullable
+    AccessFolder ownUsers(Path project) {
+        return secure == null ? new AccessFolder(AccessFolder.of(project)) : null;
+    }
+
     private @Nullable Access access(Path project) {
         if (secure != null && isInsecure) {
             throw new MillraceException(ErrorCode.USAGE, "--secure and --insecure cannot be combined", null, null);

@@ -18,6 +18,7 @@ import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.app.rules.Protection;
 import io.millrace.app.service.AccessControl;
+import io.millrace.app.service.CatalogSettings;
 import io.millrace.app.service.FolderClaim;
 import io.millrace.app.service.Journal;
 import io.millrace.app.service.Project;
@@ -43,6 +44,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -108,6 +110,14 @@ final class UpCommand implements Callable<Integer> {
             description =
                     "Let a project that was restored from a backup use the sinks and databases of the original. Needed once.")
     private boolean confirmsRestore;
+
+    @Option(
+            names = "--keep-files",
+            paramLabel = "FILE",
+            split = ",",
+            description =
+                    "SQL files that stay as they are, although they may lack DDL that clients have run on another machine. Needed once.")
+    private List<String> keptFiles = List.of();
 
     @Option(
             names = "--keep-removed-state",
@@ -265,10 +275,8 @@ final class UpCommand implements Callable<Integer> {
         }
         try (KafkaLog kafka = log.open(folder, page, terminal);
                 Publisher publisher = new Publisher(
-                        kafka.bootstrapServers(),
-                        claim == null ? null : folder,
-                        service::writtenTables,
-                        () -> policies.get().get());
+                        kafka.bootstrapServers(), claim == null ? null : folder, service, () -> policies.get()
+                                .get());
                 SchemaRegistry schemas = registry.open(address, kafka.bootstrapServers(), terminal);
                 ConnectService plugins = connect.open(address, kafka.bootstrapServers(), terminal);
                 Journal journal = claim == null ? null : new Journal(claim.journal(), service::names);
@@ -318,6 +326,7 @@ final class UpCommand implements Callable<Integer> {
                     service.waitForApply();
                 }
                 service.allowDdlServers(ddlServers);
+                service.recoverWith(new CatalogSettings(store != null, page.ownUsers(folder), Set.copyOf(keptFiles)));
                 service.protectWith(AccessControl.of(address, serving.acls()));
                 stage.start(START_LIMIT);
                 backups.start();

@@ -13,7 +13,7 @@ public sealed interface Directive {
     record CreateSchema(String name, boolean isConditional) implements Directive {}
 
     /** {@code DROP SCHEMA}, which only a client can send. */
-    record DropSchema(String name, boolean isConditional) implements Directive {}
+    record DropSchema(String name, boolean isConditional, boolean cascades) implements Directive {}
 
     /** {@code SET search_path} or {@code RESET search_path}. */
     record SetPath(SearchPath path) implements Directive {}

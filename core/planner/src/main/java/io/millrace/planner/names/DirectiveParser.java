@@ -52,8 +52,7 @@ final class DirectiveParser {
         } else if (take("DROP", "SCHEMA")) {
             boolean isConditional = take("IF", "EXISTS");
             String name = name();
-            var unused = take("RESTRICT") || take("CASCADE"); // either way, it is refused unless it is empty
-            return new Directive.DropSchema(name, isConditional);
+            return new Directive.DropSchema(name, isConditional, !take("RESTRICT") && take("CASCADE"));
         } else if (take("RESET", SearchPath.SETTING)) {
             return new Directive.SetPath(SearchPath.DEFAULT);
         } else if (take("SET", SearchPath.SETTING)) {

@@ -2,6 +2,7 @@ package io.millrace.app.backup;
 
 import io.millrace.backbone.BrokerFiles;
 import io.millrace.backbone.WritePause;
+import io.millrace.server.catalog.storage.CatalogKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,13 @@ record ProjectImage(List<PinnedFiles.Entry> files, long pauseMillis) {
         Path data = project.data();
         ProjectImage core =
                 data == null ? new ProjectImage(states(project, pins), 0) : logAndStates(project, data, pins);
+        // Before the files, so that it claims no DDL which they lack.
+        List<PinnedFiles.Entry> revision = pins.pinFolder(
+                project.marks().resolve("catalog"),
+                ProjectLayout.FILES + ".millrace/catalog/",
+                ProjectImage::isFinished,
+                name -> true,
+                name -> false);
         // These are taken later: newer SQL is only an edit, and files that a sink has written are only ahead.
         List<PinnedFiles.Entry> files = pins.pinFolder(
                 project.folder(),
@@ -47,9 +55,10 @@ record ProjectImage(List<PinnedFiles.Entry> files, long pauseMillis) {
         files.addAll(pins.pinFolder(
                 project.home(),
                 data == null ? ProjectLayout.FILES + ".millrace/" : ProjectLayout.LOG,
-                (path, name, isFolder) -> path.equals(project.protection()),
+                (path, name, isFolder) -> path.equals(project.protection()) || name.equals(CatalogKey.FILE),
                 name -> true,
                 name -> false));
+        files.addAll(revision);
         files.addAll(core.files());
         return new ProjectImage(files, core.pauseMillis());
     }

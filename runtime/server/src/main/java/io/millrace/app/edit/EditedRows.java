@@ -5,7 +5,6 @@ import io.millrace.serve.log.ExactJson;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.edit.RowExpression;
-import io.millrace.sql.edit.Sequences;
 import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.text.SqlFailure;
 import java.time.Instant;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ public final class EditedRows {
     private EditedRows() {}
 
     /** For what no client has asked for. */
-    private record Server(ZoneId zone, Instant transactionStart, String user, Sequences sequences)
+    private record Server(ZoneId zone, Instant transactionStart, String user, ToLongFunction<String> sequences)
             implements RowExpression.Environment {
         @Override
         public Instant statementStart() {
@@ -37,7 +37,7 @@ public final class EditedRows {
 
         @Override
         public long nextValue(String sequence) {
-            return sequences.next(sequence);
+            return sequences.applyAsLong(sequence);
         }
     }
 
@@ -47,7 +47,7 @@ public final class EditedRows {
      * @param before the definition that they were written with, if it is known
      */
     public static StoredRows of(
-            StoredRows stored, @Nullable TableDescriptor before, TableRules rules, Sequences sequences) {
+            StoredRows stored, @Nullable TableDescriptor before, TableRules rules, ToLongFunction<String> sequences) {
         Server environment = new Server(ZoneOffset.UTC, Instant.now().truncatedTo(ChronoUnit.MICROS), "", sequences);
         List<TableColumn> columns = rules.descriptor().columns();
         int[] added = IntStream.range(0, columns.size())

@@ -23,6 +23,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,10 +80,7 @@ public record StoredRows(Map<String, byte[]> byKey) {
 
     /** The records that give these rows the values of others. Further fields stay. */
     public List<ProjectEdits.Change> changesTo(StoredRows wanted) {
-        List<ProjectEdits.Change> changes = new ArrayList<>();
-        byKey.keySet().stream()
-                .filter(key -> !wanted.byKey.containsKey(key))
-                .forEach(key -> changes.add(new ProjectEdits.Change(key, null)));
+        List<ProjectEdits.Change> changes = deletionsFor(wanted);
         wanted.byKey.forEach((key, row) -> {
             byte[] stored = byKey.get(key);
             Map<String, JsonNode> differences = stored == null ? Map.of() : differences(stored, row);
@@ -94,6 +92,24 @@ public record StoredRows(Map<String, byte[]> byKey) {
             }
         });
         return changes;
+    }
+
+    /** The records that make these rows equal to others, byte for byte. */
+    public List<ProjectEdits.Change> replacementBy(StoredRows wanted) {
+        List<ProjectEdits.Change> changes = deletionsFor(wanted);
+        wanted.byKey.forEach((key, row) -> {
+            if (!Arrays.equals(byKey.get(key), row)) {
+                changes.add(new ProjectEdits.Change(key, new String(row, StandardCharsets.UTF_8)));
+            }
+        });
+        return changes;
+    }
+
+    private List<ProjectEdits.Change> deletionsFor(StoredRows wanted) {
+        return byKey.keySet().stream()
+                .filter(key -> !wanted.byKey.containsKey(key))
+                .map(key -> new ProjectEdits.Change(key, null))
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     /** A missing field is NULL. */

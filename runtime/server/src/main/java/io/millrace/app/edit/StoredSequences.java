@@ -22,13 +22,13 @@ import io.millrace.sql.text.SqlState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -54,7 +54,7 @@ public final class StoredSequences implements Sequences, AutoCloseable {
     private boolean isClosed;
 
     /** @param isUsed false if the value is the next one */
-    record Position(long value, boolean isUsed) {
+    public record Position(long value, boolean isUsed) {
         static Position read(byte[] json) {
             JsonNode stored = ExactJson.tree(json);
             return new Position(
@@ -169,18 +169,10 @@ public final class StoredSequences implements Sequences, AutoCloseable {
         }
     }
 
-    /** Returns what undoes it. */
-    public synchronized Runnable restart(String name, long value) {
-        Position before = position(name);
-        move(name, new Position(value, false));
-        return () -> move(name, before);
-    }
-
-    @Override
-    public synchronized Runnable restartOwnedBy(String table) {
-        List<Runnable> undo =
-                owned(table).map(name -> restart(name, options(name).start())).toList();
-        return () -> undo.forEach(Runnable::run);
+    /** The first value of each, by name. */
+    public synchronized Map<String, Long> startsOfThoseOwnedBy(String table) {
+        return owned(table)
+                .collect(Collectors.toMap(name -> name, name -> options(name).start()));
     }
 
     @Override
@@ -195,23 +187,14 @@ public final class StoredSequences implements Sequences, AutoCloseable {
                 .filter(name -> options(name).owningTable().equals(Optional.of(table)));
     }
 
-    public synchronized void copy(String from, String to) {
-        move(to, position(from));
-    }
-
-    /** Deletes the positions of the sequences that a client's statement has removed. */
-    public synchronized void forgetRemoved(ProjectSchema before, ProjectSchema after) {
-        before.sequences().keySet().stream()
-                .filter(name -> !after.sequences().containsKey(name))
-                .forEach(name -> move(name, null));
-    }
-
-    private @Nullable Position position(String name) {
+    /** Null if it was never used. */
+    public synchronized @Nullable Position position(String name) {
         Counter counter = loaded().get(name);
         return counter == null ? null : counter.position;
     }
 
-    private synchronized void move(String name, @Nullable Position position) {
+    /** @param position null deletes it */
+    public synchronized void move(String name, @Nullable Position position) {
         Optional.ofNullable(loaded().get(name)).ifPresent(counter -> counter.reserved = 0);
         store(name, position);
         counters.compute(name, (same, old) -> position == null ? null : new Counter(position));

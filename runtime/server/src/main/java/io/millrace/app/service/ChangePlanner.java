@@ -2,19 +2,26 @@ package io.millrace.app.service;
 
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.StoredVersions;
-import io.millrace.app.service.Predecessors.Predecessor;
+import io.millrace.app.rules.ProjectSchema;
+import io.millrace.app.rules.TableCompiler;
 import io.millrace.backbone.BrokerException;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.OptionMeaning;
 import io.millrace.engine.recovery.InputProgress;
+import io.millrace.kafka.KafkaClients;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Definitions;
 import io.millrace.serve.pipeline.ChangePlan;
 import io.millrace.serve.pipeline.PipelineStatus;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.catalog.CatalogStore;
+import io.millrace.sql.text.SqlFailure;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +46,10 @@ final class ChangePlanner {
     private final VersionChange.Context context;
     private final Predecessors predecessors;
     private final VersionChanges changes;
-    private final DroppedState droppedState;
+    private final StartDecider decider;
+    private final StateCheck stateCheck;
+    private final Set<String> shown;
+    private final TableOwners owners = new TableOwners();
 
     /** By pipeline: the version that has run last. */
     private final Map<String, PlannedScript> current = new TreeMap<>();
@@ -46,9 +57,19 @@ final class ChangePlanner {
     /** By pipeline: the version in the files. */
     private final Map<String, PlannedScript> wanted = new LinkedHashMap<>();
 
-    /** @param running by pipeline, what the server has started; a pipeline that stores no state is known only from this */
-    ChangePlanner(
-            PipelineRuntime runtime, Project project, RemotePipelines elsewhere, Map<String, PlannedScript> running) {
+    /**
+     * What only a running server knows.
+     *
+     * @param versions by pipeline, what it has started; a pipeline that stores no state is known only from this
+     * @param inputChanges see {@link InputRestarts#causes}
+     */
+    record Server(Map<String, PlannedScript> versions, Map<String, String> inputChanges, CatalogStore catalog) {
+        static Server none() {
+            return new Server(Map.of(), Map.of(), new CatalogStore());
+        }
+    }
+
+    ChangePlanner(PipelineRuntime runtime, Project project, RemotePipelines elsewhere, Server server) {
         this.project = project;
         this.elsewhere = elsewhere;
         this.plans = new ProjectPlans(runtime, project, (name, script) -> script);
@@ -57,9 +78,20 @@ final class ChangePlanner {
         this.context = VersionChange.Context.of(runtime, project, graph, plans);
         Renames renames = new Renames(context, plans, stored);
         this.predecessors = new Predecessors(context, plans, graph, stored, renames);
-        this.droppedState = new DroppedState(context, plans, stored, predecessors);
-        this.changes = new VersionChanges(context, predecessors, renames);
-        current.putAll(running);
+        this.changes = new VersionChanges(context, predecessors, renames, server.catalog());
+        InputRestarts restarts = new InputRestarts(context, graph, server.catalog());
+        server.inputChanges().forEach(restarts::inputChanged);
+        this.decider = new StartDecider(
+                context,
+                plans,
+                server.catalog(),
+                predecessors,
+                changes,
+                new DroppedState(context, plans, stored, predecessors),
+                restarts);
+        this.stateCheck = new StateCheck(runtime, project, server.catalog());
+        this.shown = server.versions().keySet();
+        current.putAll(server.versions());
         PipelineStates states = project.states();
         for (String name : states.pipelines()) {
             states.folderOf(name).map(state -> states.scriptOf(name, state)).ifPresent(script -> {
@@ -75,9 +107,10 @@ final class ChangePlanner {
         Map<String, ChangePlan.Pipeline> found = new LinkedHashMap<>();
         List<String> names = new ProjectWatcher(project.withFolder(folder), elsewhere, plans, change -> {})
                 .first().stream().map(change -> change.pipeline().name()).toList();
+        found.putAll(checkEditableTables());
         for (String name : names) {
             try {
-                Optional.ofNullable(plans.plan(name)).ifPresent(script -> wanted.put(name, script));
+                Optional.ofNullable(plans.plan(name)).ifPresent(script -> wanted.put(name, checked(name, script)));
             } catch (MillraceException e) {
                 if (current.containsKey(name)
                         || !plans.catalog().pipeline(name).orElseThrow().isOptional()) {
@@ -87,8 +120,8 @@ final class ChangePlanner {
         }
         wanted.forEach((name, script) -> {
             try {
-                planPipeline(name, script, rows)
-                        .ifPresent(pipeline -> found.put(name, unlessItDropsHistory(pipeline, script)));
+                planPipeline(name, script, rows, last -> shown.contains(name) ? null : stateCheck.predict(name, last))
+                        .ifPresent(pipeline -> found.put(name, pipeline));
             } catch (MillraceException | BrokerException e) {
                 found.put(name, error(name, e));
             }
@@ -152,7 +185,9 @@ final class ChangePlanner {
                     ? ChangePlan.Action.CONTINUE
                     : ChangePlan.Action.DECIDE;
         }
-        return planPipeline(name, script, null).map(ChangePlan.Pipeline::action).orElse(ChangePlan.Action.CONTINUE);
+        return planPipeline(name, script, null, last -> null)
+                .map(ChangePlan.Pipeline::action)
+                .orElse(ChangePlan.Action.CONTINUE);
     }
 
     /** What the logs of a pipeline have, if it has no state yet after a reset, and its user has not accepted a rebuild. */
@@ -188,12 +223,36 @@ final class ChangePlanner {
         }
     }
 
-    private ChangePlan.Pipeline unlessItDropsHistory(ChangePlan.Pipeline planned, PlannedScript script) {
-        String name = planned.name();
-        MillraceException reason = planned.action() == ChangePlan.Action.CREATE
-                ? droppedState.obstacle(name, script, changes.choiceFor(name, script))
-                : null;
-        return reason == null ? planned : waitingToStart(name, reason, new PlanParts(context.history(), script));
+    /** Fails as the server does when it has planned a pipeline. */
+    private PlannedScript checked(String name, PlannedScript script) {
+        script.tables().stream().filter(PlannedTable::isServed).forEach(Serving::descriptor);
+        owners.claim(name, TableOwners.writtenBy(script));
+        return script;
+    }
+
+    /** The errors of the editable tables that could not be opened, by name. */
+    private Map<String, ChangePlan.Pipeline> checkEditableTables() {
+        Map<String, ChangePlan.Pipeline> errors = new LinkedHashMap<>();
+        ProjectSchema schema = ProjectSchema.of(plans.catalog());
+        EditableRenames renames = new EditableRenames(project);
+        KafkaClients clients = KafkaClients.of(project.bootstrapServers(), "millrace-edits");
+        for (Definitions.Definition definition : plans.catalog().editableTables()) {
+            String name = definition.place().name().text();
+            try {
+                TableDescriptor table = Serving.descriptor(plans.editable(definition));
+                owners.claim(EditableTables.OWNER_PREFIX + name, Map.of(table.topic(), name));
+                new DefinitionCheck(
+                                clients,
+                                renames,
+                                schema,
+                                definition,
+                                TableCompiler.rules(schema, definition.create(), table))
+                        .tryOut();
+            } catch (MillraceException | BrokerException | SqlFailure e) {
+                errors.put(name, error(name, e));
+            }
+        }
+        return errors;
     }
 
     private static ChangePlan.Pipeline waitingToStart(String name, MillraceException reason, PlanParts parts) {
@@ -214,39 +273,73 @@ final class ChangePlanner {
     }
 
     private Optional<ChangePlan.Pipeline> planPipeline(
-            String name, PlannedScript planned, @Nullable RowComparison rows) {
+            String name,
+            PlannedScript planned,
+            @Nullable RowComparison rows,
+            Function<PlannedScript, @Nullable MillraceException> stateDoubt) {
         PipelineStates states = project.states();
         PlannedScript script = states.withStoredPlan(name, planned);
         PlannedScript old = current.get(name);
+        boolean isUndone = states.isUndone(name, script);
+        boolean isUnchanged =
+                isUndone || states.has(name, script) || (old != null && states.computeTheSame(old, script));
+        PlannedScript now = isUnchanged || states.folderOf(name).isEmpty() ? null : old;
+        StartDecider.Facts facts = decider.facts(
+                name,
+                planned,
+                new PipelineStates.Versions(now, states.afterRollback(name, script), isUndone),
+                stateDoubt);
+        return isUnchanged && facts.doubt() == null && facts.inputChange() == null
+                ? Optional.empty()
+                : Optional.of(describe(name, script, decider.decide(facts), rows));
+    }
+
+    private ChangePlan.Pipeline describe(
+            String name, PlannedScript script, StartDecision decision, @Nullable RowComparison rows) {
         PlanParts parts = new PlanParts(context.history(), script);
-        if (states.has(name, script)
-                || states.isUndone(name, script)
-                || (old != null && states.computeTheSame(old, script))) {
-            return Optional.empty();
-        }
-        List<Predecessor> found = predecessors.of(name, script);
-        if (!found.isEmpty() && states.folderOf(name).isEmpty()) {
-            return Optional.of(planSuccessor(name, script, found, parts));
-        } else if (old == null || states.folderOf(name).isEmpty()) {
-            return Optional.of(new ChangePlan.Pipeline(
+        if (decision instanceof StartDecision.Wait wait) {
+            return wait.change() == null
+                    ? waitingToStart(name, wait.reason(), parts)
+                    : describeEdit(name, wait.change(), new VersionChanges.Wait(wait.reason()), parts, rows);
+        } else if (decision instanceof StartDecision.Edit edit) {
+            return describeEdit(name, edit.change(), edit.verdict(), parts, rows);
+        } else if (decision instanceof StartDecision.Succeed succeed) {
+            return describeSuccessor(name, succeed.verdict(), parts);
+        } else if (decision instanceof StartDecision.Return back) {
+            return new ChangePlan.Pipeline(
                     name,
-                    old == null ? ChangePlan.Action.CREATE : ChangePlan.Action.REBUILD,
+                    ChangePlan.Action.CONTINUE,
+                    "It replaces " + back.from().describe(name) + ".",
                     null,
-                    null,
-                    parts.withoutState(Set.of(), false),
+                    parts.continued(changes.compare(name, script, script, plans.maintainedBy(name))),
                     List.of(),
-                    List.of()));
+                    List.of());
         }
-        VersionChange change = changes.compare(name, old, script, plans.maintainedBy(name));
-        MillraceException sinks = changes.undecidedSinks(name, script, found);
-        VersionChanges.Verdict verdict =
-                sinks != null ? new VersionChanges.Wait(sinks) : changes.decideOnceApplied(name, change);
+        return new ChangePlan.Pipeline(
+                name,
+                current.containsKey(name) ? ChangePlan.Action.REBUILD : ChangePlan.Action.CREATE,
+                decision instanceof StartDecision.Restart restart
+                        ? "It restarts from scratch: " + restart.cause()
+                        : null,
+                null,
+                parts.withoutState(Set.of(), false),
+                List.of(),
+                List.of());
+    }
+
+    private ChangePlan.Pipeline describeEdit(
+            String name,
+            VersionChange change,
+            VersionChanges.Verdict verdict,
+            PlanParts parts,
+            @Nullable RowComparison rows) {
+        PlannedScript script = change.wanted();
         if (verdict instanceof VersionChanges.Continue continued) {
             boolean isExact = change.isExact() || continued.isRename();
             String note = isExact ? null : "The new SQL applies from now on, as its 'millrace.on-change' asks.";
             List<ChangePlan.Dependent> dependents = isExact ? List.of() : dependents(script, Set.of());
-            return Optional.of(new ChangePlan.Pipeline(
-                    name, ChangePlan.Action.CONTINUE, note, null, parts.continued(change), dependents, List.of()));
+            return new ChangePlan.Pipeline(
+                    name, ChangePlan.Action.CONTINUE, note, null, parts.continued(change), dependents, List.of());
         }
         MillraceException reason = verdict instanceof VersionChanges.Wait wait ? wait.reason() : null;
         String message = reason == null ? null : reason.getMessage();
@@ -264,25 +357,20 @@ final class ChangePlanner {
                 .filter(table -> !rebuilt.continued().contains(table.name()))
                 .map(ProjectGraph::topic)
                 .collect(Collectors.toSet());
-        return Optional.of(new ChangePlan.Pipeline(
+        return new ChangePlan.Pipeline(
                 name,
                 reason == null ? ChangePlan.Action.REBUILD : ChangePlan.Action.DECIDE,
                 message,
                 reason == null ? null : reason.hint(),
                 parts.rebuilt(rebuilt, reason != null),
                 dependents(script, replaced),
-                differences));
+                differences);
     }
 
     /** For a pipeline that has no current version, and whose tables have been written before. */
-    private ChangePlan.Pipeline planSuccessor(
-            String name, PlannedScript script, List<Predecessor> found, PlanParts parts) {
-        VersionChanges.Verdict verdict = changes.decideStart(name, script, plans.maintainedBy(name), found);
-        if (verdict instanceof VersionChanges.Wait wait) {
-            return waitingToStart(name, wait.reason(), parts);
-        }
-        String replaces = "It replaces " + found.get(0).describe(name) + ".";
-        VersionChange change = ((VersionChanges.Inherit) verdict).change();
+    private ChangePlan.Pipeline describeSuccessor(String name, VersionChanges.Inherit verdict, PlanParts parts) {
+        String replaces = "It replaces " + verdict.predecessors().get(0).describe(name) + ".";
+        VersionChange change = verdict.change();
         boolean keepsAll = change != null
                 && change.refill() != null
                 && change.refill().rereadSources().isEmpty();

@@ -20,8 +20,10 @@ import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.server.catalog.Step;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.text.SqlFailure;
@@ -37,12 +39,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a client's DDL by writing and removing files, one statement at a time. Everything that a change affects is planned before that. */
+/** Runs a client's DDL by writing and removing files. Everything that a change affects is planned before that. For one statement. */
 final class DefinitionFiles {
 
     private final ProjectPipelineFactory factory;
@@ -51,21 +51,17 @@ final class DefinitionFiles {
     private final DdlPipelines pipelines;
     private final ClientConnections connections;
 
-    /** See {@link FileChanges} for {@code applied}. */
     DefinitionFiles(
-            ProjectPipelineFactory factory,
-            Supplier<@Nullable ProjectCatalog> applied,
-            DdlPipelines pipelines,
-            ClientConnections connections) {
+            ProjectPipelineFactory factory, FileChanges files, DdlPipelines pipelines, ClientConnections connections) {
         this.pipelines = pipelines;
         this.connections = connections;
         this.factory = factory;
         this.served = factory.servedTables();
-        this.files = new FileChanges(factory, applied);
+        this.files = files;
     }
 
     ProjectEdits.Defined run(String written, ProjectEdits.DdlClient client) {
-        FileChanges.await(files.lock::tryLock, client::checkCanceled);
+
         try {
             SqlDialect dialect = ClientText.isAboutIndex(written)
                     ? SqlDialect.POSTGRES
@@ -84,17 +80,7 @@ final class DefinitionFiles {
                 return new TableDdl(factory, this, files, client).run(change.get(), given.sql());
             }
             List<String> parts = given.statements();
-            if (parts.size() > 1) {
-                requireDroppable(parts, client);
-            }
-            List<ProjectEdits.Defined> results = new ArrayList<>();
-            for (String part : parts) {
-                results.add(define(part, client));
-            }
-            return new ProjectEdits.Defined(
-                    results.stream().map(ProjectEdits.Defined::name).collect(Collectors.joining(", ")),
-                    results.stream().flatMap(each -> each.warnings().stream()).toList(),
-                    results.get(0).undo());
+            return parts.size() > 1 ? drop(parts, client) : define(parts.get(0), client);
         } catch (Refusal e) {
             throw new SqlFailure(
                     SqlState.MALFORMED_QUERY,
@@ -109,25 +95,32 @@ final class DefinitionFiles {
             throw new SqlFailure(SqlState.SQL_UNAVAILABLE, String.valueOf(e.getMessage()), e.hint());
         } catch (BrokerException e) {
             throw new SqlFailure(SqlState.SQL_UNAVAILABLE, String.valueOf(e.getMessage()));
-        } finally {
-            files.lock.unlock();
         }
     }
 
-    /** So that a list is not dropped in part. */
-    private void requireDroppable(List<String> drops, ProjectEdits.DdlClient client) throws IOException {
+    /** Drops a list whole or not at all. */
+    private ProjectEdits.Defined drop(List<String> drops, ProjectEdits.DdlClient client) throws IOException {
         ProjectCatalog catalog = factory.plans().catalog();
+        List<Definition> dropped = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
         for (String drop : drops) {
             ClientDdl ddl = parse(new SchemaDdl(catalog, files, drop).qualified(client.searchPath()));
             Definition existing = find(catalog, ddl.kind(), ddl.name());
+            names.add(existing == null ? ddl.name() : nameOf(existing));
             if (existing == null) {
-                var unused = missing(ddl);
-            } else {
-                var unused = ownFile(catalog, existing, ddl.kind());
-                requireUnused(catalog, existing, "drop");
+                warnings.addAll(missing(ddl).warnings());
+                continue;
+            } else if (ddl.kind() != ClientDdl.Kind.FUNCTION) {
                 PolicyDdl.requireNone(factory, nameOf(existing), "drop");
             }
+            var unused = ownFile(catalog, existing, ddl.kind());
+            dropped.add(existing);
         }
+        if (!dropped.isEmpty()) {
+            new DropDdl(factory, this, files, client).definitions(dropped);
+        }
+        return new ProjectEdits.Defined(String.join(", ", names), warnings);
     }
 
     private static ProjectEdits.Defined missing(ClientDdl ddl) {
@@ -137,7 +130,7 @@ final class DefinitionFiles {
     private ProjectEdits.Defined define(String written, ProjectEdits.DdlClient client) throws IOException {
         ProjectCatalog catalog = factory.plans().catalog();
         SchemaDdl schemas = new SchemaDdl(catalog, files, written);
-        Optional<ProjectEdits.Defined> schema = schemas.run();
+        Optional<ProjectEdits.Defined> schema = schemas.run(() -> new DropDdl(factory, this, files, client));
         if (schema.isPresent()) {
             return schema.get();
         }
@@ -146,24 +139,21 @@ final class DefinitionFiles {
                         text, SqlDialect.of(factory.project().variables()))
                 .typeStatement();
         if (type.isPresent()) {
-            return new TypeDdl(catalog, files, client).run(type.get());
+            return new TypeDdl(catalog, files).run(type.get());
         }
         ClientDdl ddl = parse(text);
         Definition existing = find(catalog, ddl.kind(), ddl.name());
         if (ddl.action() == ClientDdl.Action.CREATE || ddl.action() == ClientDdl.Action.REPLACE) {
             return create(ddl, text, catalog, existing, client);
+        } else if (ddl.action() == ClientDdl.Action.DROP) {
+            return drop(List.of(written), client);
         } else if (existing == null) {
             return missing(ddl);
         }
         if (ddl.kind() != ClientDdl.Kind.FUNCTION) {
-            PolicyDdl.requireNone(factory, nameOf(existing), ddl.action() == ClientDdl.Action.DROP ? "drop" : "rename");
+            PolicyDdl.requireNone(factory, nameOf(existing), "rename");
         }
-        return new ProjectEdits.Defined(
-                nameOf(existing),
-                ddl.action() == ClientDdl.Action.DROP
-                        ? drop(ddl, catalog, existing, client)
-                        : rename(ddl, catalog, existing, client),
-                null);
+        return new ProjectEdits.Defined(nameOf(existing), rename(ddl, catalog, existing, client));
     }
 
     private ClientDdl parse(String text) {
@@ -187,7 +177,7 @@ final class DefinitionFiles {
         if (!ddl.isConditional()) {
             throw new SqlFailure(state, reason);
         }
-        return new ProjectEdits.Defined(ddl.name(), List.of(reason + ", skipping"), null);
+        return new ProjectEdits.Defined(ddl.name(), List.of(reason + ", skipping"));
     }
 
     /** Names match in any case, as in queries. */
@@ -201,7 +191,7 @@ final class DefinitionFiles {
                 .orElse(null);
     }
 
-    private static String nameOf(Definition definition) {
+    static String nameOf(Definition definition) {
         return definition.place().name().text();
     }
 
@@ -291,12 +281,40 @@ final class DefinitionFiles {
             requireNoForeignRows(next, created);
         }
         client.checkCanceled();
-        files.apply(catalog, isChanged ? List.of(file) : List.of(), Set.of());
-        notices.addAll(awaitReadable(next, created, readers, client));
-        return new ProjectEdits.Defined(
-                ddl.name(),
-                notices,
-                replaced != null ? null : "DROP " + ddl.kind().words() + " IF EXISTS " + ddl.spelling());
+        if (replaced == null) {
+            notices.addAll(add(file, next, created, client));
+        } else {
+            if (isChanged) {
+                files.commit(List.of(file), List.of());
+            }
+            notices.addAll(awaitReadable(next, created, readers, client));
+        }
+        return new ProjectEdits.Defined(ddl.name(), notices);
+    }
+
+    /** Outside a transaction, a new pipeline is committed before it is awaited, so that it stays if it cannot start. Returns the warnings. */
+    private List<String> add(ProjectFile file, ProjectCatalog next, Definition created, ProjectEdits.DdlClient client)
+            throws IOException {
+        List<Step> deletion = DropDdl.deletionOf(next, created);
+        if (client.isInTransactionBlock()
+                || !files.isFirstChange()
+                || next.writerOf(created.create()).isEmpty()) {
+            files.write(List.of(file), List.of(), deletion);
+            if (created.isEditable()) {
+                client.requireExclusive(nameOf(created)); // a rollback would delete the rows of others
+            }
+            return awaitReadable(next, created, List.of(), client);
+        }
+        files.commit(List.of(file), List.of());
+        List<String> warnings = awaitReadable(next, created, List.of(), client);
+        ProjectCatalog now = factory.plans().catalog();
+        Definition same = find(now, kindOf(created), nameOf(created));
+        if (same != null
+                && same.file().equals(file.source())
+                && now.usesOf(same).isEmpty()) {
+            files.deleteOnRollback(file, deletion); // a later statement of the same message may fail
+        }
+        return warnings;
     }
 
     private String replaceableFile(ProjectCatalog catalog, Definition old, ClientDdl ddl, ProjectEdits.DdlClient client)
@@ -416,49 +434,40 @@ final class DefinitionFiles {
         });
     }
 
-    private List<String> drop(ClientDdl ddl, ProjectCatalog catalog, Definition dropped, ProjectEdits.DdlClient client)
-            throws IOException {
-        String path = ownFile(catalog, dropped, ddl.kind());
-        String name = nameOf(dropped);
-        requireUnused(catalog, dropped, "drop");
-        Set<String> paths = new HashSet<>(
-                dropped.isEditable() ? new TableDdl(factory, this, files, client).filesOwnedBy(name) : Set.of());
-        paths.add(path);
-        new IndexDdl(factory, files, client).followTable(name, null);
-        files.delete(paths);
-        if (dropped.isMaintained()) {
-            factory.deleteTable(
-                    catalog.writerOf(dropped.create()).map(Pipeline::name).orElse(name), name);
-        } else if (dropped.isEditable()) {
-            deleteRows(name);
-        }
-        if (dropped.isMaintained() || dropped.isEditable()) {
-            factory.policies().change(now -> now.with(name, null));
-        }
-        return List.of();
+    /** Includes the columns that have a type. */
+    static Stream<StatementNames.Mention> usesOf(ProjectCatalog catalog, Definition used) {
+        return used.create().kind() != StatementKind.CREATE_TYPE
+                ? catalog.usesOf(used).stream()
+                : catalog.definitions().all().stream()
+                        .filter(other -> !other.equals(used))
+                        .flatMap(other -> catalog.definitions().needs(other.create()).stream())
+                        .filter(use -> use.name().equals(used.place().name()));
     }
 
-    private void deleteRows(String table) {
-        FileChanges.await(() -> served.find(table).isEmpty(), () -> {});
-        try (Topics topics = new Topics(factory.project().bootstrapServers(), Duration.ofSeconds(10))) {
-            if (topics.list().contains(ServedFormat.topic(table))) {
-                topics.delete(ServedFormat.topic(table));
-            }
-        }
-    }
-
-    private void requireUnused(ProjectCatalog catalog, Definition definition, String verb) {
+    /** @param dropped these users do not count */
+    static void requireUnused(
+            ProjectPipelineFactory factory,
+            ProjectCatalog catalog,
+            Definition definition,
+            String verb,
+            List<Definition> dropped) {
         ClientDdl.Kind kind = kindOf(definition);
-        Set<String> users =
-                new TreeSet<>(kind == ClientDdl.Kind.FUNCTION ? List.of() : factory.readersOf(nameOf(definition)));
-        catalog.usesOf(definition)
+        boolean isType = definition.create().kind() == StatementKind.CREATE_TYPE;
+        Set<String> users = new TreeSet<>(
+                kind == ClientDdl.Kind.FUNCTION || isType ? List.of() : factory.readersOf(nameOf(definition)));
+        dropped.forEach(each -> users.remove(nameOf(each)));
+        usesOf(catalog, definition)
+                .filter(use -> dropped.stream()
+                        .noneMatch(each -> each.file().equals(use.statement().file())))
                 .forEach(use -> users.add(
                         use.statement().definedName().orElse(use.position().toString())));
         if (!users.isEmpty()) {
             throw new SqlFailure(
                     SqlState.HAS_DEPENDENTS,
-                    "cannot " + verb + " " + kind.noun() + " \"" + nameOf(definition) + "\" because it is "
-                            + (kind == ClientDdl.Kind.FUNCTION ? "called" : "read") + " by " + String.join(", ", users),
+                    "cannot " + verb + " " + (isType ? "type" : kind.noun()) + " \"" + nameOf(definition)
+                            + "\" because it is "
+                            + (kind == ClientDdl.Kind.FUNCTION ? "called" : isType ? "used" : "read") + " by "
+                            + String.join(", ", users),
                     "Drop or change those first. CASCADE does not do that.");
         }
     }
@@ -473,23 +482,9 @@ final class DefinitionFiles {
         }
     }
 
-    /** The path of a definition's file, if nothing else would be lost with it. */
     private String ownFile(ProjectCatalog catalog, Definition definition, ClientDdl.Kind kind) throws IOException {
         requireKind(catalog, definition, kind);
-        ProjectFile file = catalog.fileOf(definition);
-        files.requireUnchanged(file);
-        if (!ClientDdl.isAlone(definition.create()) || hasOwnTopic(definition)) {
-            throw new SqlFailure(
-                    SqlState.NOT_SUPPORTED,
-                    file.path() + " holds more than a plain definition of \"" + nameOf(definition) + "\"",
-                    "Edit " + file.path() + " instead.");
-        }
-        return file.path();
-    }
-
-    private static boolean hasOwnTopic(Definition view) {
-        return view.isMaintained()
-                && StatementNames.option(view.create(), "topic").isPresent();
+        return files.ownFile(catalog, definition);
     }
 
     private List<String> rename(ClientDdl ddl, ProjectCatalog catalog, Definition old, ProjectEdits.DdlClient client)
@@ -508,7 +503,7 @@ final class DefinitionFiles {
                 && (own.path().equals(oldPath) || own.path().endsWith("/" + oldPath));
         String folder = moves ? own.path().substring(0, own.path().length() - oldPath.length()) : "";
         List<ProjectFile> written = new ArrayList<>();
-        ProjectCatalog next = moves ? catalog.with(files.file(own.path(), "")) : catalog;
+        ProjectCatalog next = moves ? catalog.with(files.deleted(own.path())) : catalog;
         for (Map.Entry<ProjectFile, String> edit :
                 RenamedFiles.of(catalog, old, ddl.spelling()).entrySet()) {
             files.requireUnchanged(edit.getKey());
@@ -537,13 +532,15 @@ final class DefinitionFiles {
             client.copyRights(ServedFormat.topic(nameOf(old)), ServedFormat.topic(ddl.newName()));
         }
 
-        Set<String> deleted = moves ? Set.of(own.path()) : Set.of();
-        if (old.isEditable()) {
-            moveRows(catalog, next, nameOf(old), nameOf(renamed), written, deleted);
-        } else {
-            files.apply(catalog, written, deleted);
+        written.addAll(new IndexDdl(factory, files, client).afterRename(next, nameOf(old), nameOf(renamed)));
+        if (moves) {
+            written.add(files.deleted(own.path()));
         }
-        new IndexDdl(factory, files, client).followTable(nameOf(old), nameOf(renamed));
+        if (old.isEditable()) {
+            moveRows(catalog, next, nameOf(old), nameOf(renamed), written);
+        } else {
+            files.commit(written, List.of());
+        }
         return awaitReadable(next, renamed, List.of(), client);
     }
 
@@ -555,7 +552,7 @@ final class DefinitionFiles {
                     "other statements of " + catalog.fileOf(table).path() + " alter \"" + nameOf(table) + "\"",
                     "Merge them into its CREATE TABLE first.");
         } else if (table.isEditable()) {
-            requireUnused(catalog, table, "rename");
+            requireUnused(factory, catalog, table, "rename", List.of());
         } else if (kindOf(table) == ClientDdl.Kind.TABLE
                 && (table.isWritten() || served.find(nameOf(table)).isPresent())) {
             throw new SqlFailure(
@@ -565,39 +562,27 @@ final class DefinitionFiles {
         }
     }
 
-    /** The rows are copied before any file changes, and deleted last. After a crash, each name that is defined has all of them. */
+    /** The rows are copied first. A crash before the commit deletes the copy, and the commit deletes the original. */
     private void moveRows(
-            ProjectCatalog catalog,
-            ProjectCatalog next,
-            String from,
-            String to,
-            List<ProjectFile> written,
-            Set<String> deleted)
+            ProjectCatalog catalog, ProjectCatalog next, String from, String to, List<ProjectFile> changed)
             throws IOException {
         EditableTables tables = factory.editable();
         TableWriter source = tables.writer(from);
         try {
             tables.log().freeze(source);
-            ProjectSchema before = ProjectSchema.of(catalog);
-            ProjectSchema after = ProjectSchema.of(next);
-            after.sequencesOwnedBy(to).forEach((column, name) -> tables.sequences()
-                    .copy(before.sequencesOwnedBy(from).getOrDefault(column, name), name));
-            copyRows(from, to);
-            files.apply(catalog, written, deleted);
-            tables.sequences().forgetRemoved(before, after);
-        } finally {
-            source.thaw();
-        }
-        deleteRows(from);
-    }
-
-    private void copyRows(String from, String to) {
-        try {
+            Map<String, String> owned = ProjectSchema.of(catalog).sequencesOwnedBy(from);
+            List<Step> steps = new ArrayList<>();
+            ProjectSchema.of(next)
+                    .sequencesOwnedBy(to)
+                    .forEach((column, name) -> steps.add(
+                            new Step.SetSequence(name, tables.sequences().position(owned.getOrDefault(column, name)))));
+            steps.add(new Step.DeleteTable(from, null));
+            files.onRollback(new Step.DeleteTopic(ServedFormat.topic(to)));
             new TableCopy(factory.project().bootstrapServers())
                     .toNewTopic(ServedFormat.topic(from), ServedFormat.topic(to));
-        } catch (MillraceException e) {
-            deleteRows(to); // or else the next attempt would take them for another table
-            throw e;
+            files.commit(changed, steps);
+        } finally {
+            source.thaw();
         }
     }
 }

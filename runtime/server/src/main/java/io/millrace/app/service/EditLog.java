@@ -87,6 +87,17 @@ final class EditLog {
         }
     }
 
+    /** Closes a writer between two commits, so that another one can use its topic. */
+    void suspend(TableWriter writer) {
+        lock.lock();
+        try {
+            logged.release();
+            writer.close();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     void remove(TableWriter writer) {
         lock.lock();
         try {

@@ -1,7 +1,5 @@
 package io.millrace.app.service;
 
-import io.millrace.app.edit.EditedRows;
-import io.millrace.app.edit.StoredRows;
 import io.millrace.app.edit.StoredSequences;
 import io.millrace.app.pipeline.Serving;
 import io.millrace.app.rules.ProjectSchema;
@@ -28,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +51,12 @@ final class EditableTables implements AutoCloseable {
     private final Map<String, Set<String>> fingerprints = new HashMap<>();
     /** The definitions for which a client's statement has prepared the rows. */
     private final Set<TableDescriptor> expected = new HashSet<>();
+
+    /** The tables whose rows a rollback has prepared for their next definition. */
+    private final Set<String> restored = new HashSet<>();
+
+    /** These stay closed until the files of a rollback have been read. */
+    private final Set<String> suspended = new HashSet<>();
 
     private final Map<String, TableWriter> writers = new ConcurrentHashMap<>();
     private final Map<String, RuntimeException> problems = new ConcurrentHashMap<>();
@@ -101,6 +106,9 @@ final class EditableTables implements AutoCloseable {
         for (Definition table : wanted) {
             RuntimeException problem = problems.get(nameOf(table));
             TableWriter writer = writers.get(nameOf(table));
+            if (suspended.contains(nameOf(table)) || factory.catalog().image().locks(nameOf(table))) {
+                continue;
+            }
             if (isNew || (problem == null ? writer == null || !writer.isOpen() : Failures.isRetriable(problem))) {
                 tryOpen(table, problem);
             }
@@ -125,15 +133,43 @@ final class EditableTables implements AutoCloseable {
         problems.keySet().retainAll(names);
         writers.forEach((name, writer) -> {
             if (!names.contains(name) && !newest.mayBeInUnreadableFile(name) && !renames.isHeld(name, names)) {
-                writers.remove(name);
-                served.showAgain(name);
-                log.remove(writer);
-                factory.release(OWNER_PREFIX + name);
+                remove(name);
             }
         });
         if (problems.isEmpty()) {
             renames.retain(names, newest, name -> !factory.readersOf(name).isEmpty());
         }
+    }
+
+    /** Stops writing and serving a table, if it is an editable one. */
+    synchronized void remove(String name) {
+        restored.remove(name);
+        TableWriter writer = writers.remove(name);
+        if (writer != null) {
+            served.showAgain(name);
+            log.remove(writer);
+            factory.release(OWNER_PREFIX + name);
+        }
+    }
+
+    /** Closes a table for writing, until {@link #resume}. */
+    synchronized TableRecovery suspend(String name) {
+        suspended.add(name);
+        problems.remove(name);
+        Optional.ofNullable(writers.get(name)).ifPresent(log::suspend);
+        String servers = factory.project().bootstrapServers();
+        return new TableRecovery(servers, new TableWriter(name, servers, served, log));
+    }
+
+    synchronized void rowsRestored(String name) {
+        restored.add(name);
+    }
+
+    /** The catalog has the definitions that the suspended tables are to be opened with. */
+    synchronized void resume() {
+        suspended.clear();
+        retryNanos = System.nanoTime();
+        update();
     }
 
     /** Why a definition is not in effect, if the status of no pipeline says so; else null. Does not block. */
@@ -195,7 +231,8 @@ final class EditableTables implements AutoCloseable {
     private void prepareRows(Definition definition, TableWriter writer, TableRules rules, ProjectSchema project) {
         TableDescriptor table = rules.descriptor();
         KafkaClients clients = KafkaClients.of(factory.project().bootstrapServers(), "millrace-edits");
-        boolean isPrepared = expected.remove(table);
+        boolean isRestored = restored.remove(table.name());
+        boolean isPrepared = expected.remove(table) || isRestored;
         TableCopy copies = new TableCopy(clients.bootstrapServers());
         if ((isPrepared || !writer.isFrozen()) && copies.isStaged(table.topic())) {
             served.withhold(table.name());
@@ -209,32 +246,13 @@ final class EditableTables implements AutoCloseable {
         if (isPrepared) {
             return;
         }
-        if (!rules.isPlain()
-                && StoredRowsCheck.exists(clients, table.topic())
-                && StoredRowsCheck.historyFits(clients, table)) {
-            renames.check(definition, table, project.catalog());
-            StoredRows stored = StoredRows.read(clients, table.topic());
+        DefinitionCheck check = new DefinitionCheck(clients, renames, project, definition, rules);
+        writer.rewrite(check.conversion(stored -> {
             project.sequencesOwnedBy(table.name())
                     .forEach((column, sequence) -> sequences.startAfter(sequence, stored.range(column)));
-            try {
-                writer.rewrite(stored.changesTo(EditedRows.of(stored, renames.last(table.name()), rules, sequences)));
-            } catch (SqlFailure e) {
-                throw definition
-                        .place()
-                        .error(
-                                "The stored rows of '" + table.name() + "' do not fit this definition: "
-                                        + e.getMessage(),
-                                "Undo the edit, and correct the rows first.");
-            }
-        }
-        StoredRowsCheck.mismatch(clients.bootstrapServers(), table).ifPresent(reason -> {
-            throw definition
-                    .place()
-                    .error(
-                            "The stored rows of '" + table.name() + "' do not fit this definition: " + reason,
-                            "Undo the edit. To keep it, DELETE all rows first, or create a table of another name and copy them with INSERT ... SELECT.");
-        });
-        renames.check(definition, table, project.catalog());
+            return sequences::next;
+        }));
+        check.requireFit(true);
     }
 
     /** Names the rows that are staged for a definition; see {@link TableAlteration}. */

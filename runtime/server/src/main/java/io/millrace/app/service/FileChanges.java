@@ -1,55 +1,58 @@
 package io.millrace.app.service;
 
+import io.millrace.app.edit.StoredSequences;
 import io.millrace.app.rules.ProjectSchema;
-import io.millrace.base.AtomicFile;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.server.catalog.CatalogTransaction;
+import io.millrace.server.catalog.OpenTransaction;
+import io.millrace.server.catalog.Step;
+import io.millrace.server.catalog.storage.FolderCopy;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/** Changes a project's files, and waits until the server has taken the change up. Its methods throw {@code SqlFailure}. */
+/** Turns a statement's changes into steps of its transaction. Methods return when the server has taken those up, and throw {@code SqlFailure}. */
 final class FileChanges {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Held for a whole statement. */
-    final ReentrantLock lock = new ReentrantLock();
-
     private final ProjectPipelineFactory factory;
-    private final Supplier<@Nullable ProjectCatalog> applied;
+    private final DdlRunner runner;
+    private final CatalogTransaction transaction;
 
     private final Path folder;
 
-    /** @param applied the newest catalog whose changes have been handed to the pipelines; null when the server stops */
-    FileChanges(ProjectPipelineFactory factory, Supplier<@Nullable ProjectCatalog> applied) {
+    FileChanges(ProjectPipelineFactory factory, DdlRunner runner, CatalogTransaction transaction) {
         this.factory = factory;
-        this.applied = applied;
+        this.runner = runner;
+        this.transaction = transaction;
 
         this.folder = factory.project().folder();
     }
@@ -57,6 +60,11 @@ final class FileChanges {
     ProjectFile file(String path, String text) {
         SqlFile source = new SqlFile(folder.resolve(path).toString(), text);
         return ProjectFile.read(path, () -> source, factory.project().variables());
+    }
+
+    /** Stands for the deletion of a file. */
+    ProjectFile deleted(String path) {
+        return file(path, "");
     }
 
     /** A file with one more statement, in PostgreSQL's dialect. */
@@ -98,123 +106,167 @@ final class FileChanges {
 
     /** Fails if the file has been edited since the server read it. */
     void requireUnchanged(ProjectFile file) throws IOException {
+        requireUnlocked(file.path());
         if (!isSaved(file)) {
             throw new SqlFailure(
                     SqlState.TABLE_CHANGED, file.path() + " has just been edited", "Run the statement again.");
         }
     }
 
-    /**
-     * Creates files, replaces others and deletes some, in this order. Files that change together are taken up together.
-     *
-     * @param before tells which files exist
-     */
-    void apply(ProjectCatalog before, Collection<ProjectFile> written, Set<String> deleted) throws IOException {
-        Set<String> existing = before.files().stream().map(ProjectFile::path).collect(Collectors.toSet());
-        for (ProjectFile file : written.stream()
-                .sorted(Comparator.comparing(each -> existing.contains(each.path())))
-                .toList()) {
-            if (existing.contains(file.path())) {
-                AtomicFile.write(folder.resolve(file.path()), file.source().text());
-            } else {
-                writeNew(folder.resolve(file.path()), file.source().text());
-            }
+    private void requireUnlocked(String path) {
+        if (transaction.lockedFiles().contains(path)) {
+            throw new DdlRunner.LockedFileException(path);
         }
-        for (String path : deleted) {
-            Files.delete(folder.resolve(path));
-            AtomicFile.sync(folder);
+    }
+
+    /** The path of a definition's file, if nothing else would be lost with it. */
+    String ownFile(ProjectCatalog catalog, Definition definition) throws IOException {
+        ProjectFile file = catalog.fileOf(definition);
+        requireUnchanged(file);
+        boolean isAlone = definition.create().kind() == StatementKind.CREATE_TYPE
+                ? TypeDdl.isAlone(definition)
+                : ClientDdl.isAlone(definition.create());
+        if (!isAlone
+                || (definition.isMaintained()
+                        && StatementNames.option(definition.create(), "topic").isPresent())) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    file.path() + " holds more than a plain definition of \"" + DefinitionFiles.nameOf(definition)
+                            + "\"",
+                    "Edit " + file.path() + " instead.");
         }
-        await(
-                () -> written.stream()
-                                .allMatch(
-                                        file -> isApplied(each -> each.source().equals(file.source())))
-                        && !isApplied(each -> deleted.contains(each.path())),
-                () -> {});
+        return file.path();
     }
 
-    /** A step that changes files. */
-    interface Step {
-        void run() throws IOException;
+    /** Whether the transaction has no change to undo. */
+    boolean isFirstChange() {
+        return transaction.depth() == 0;
     }
 
-    void onRollback(ProjectEdits.DdlClient client, Step undo) {
-        client.onRollback(() -> {
-            lock.lock();
-            try {
-                undo.run();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } finally {
-                lock.unlock();
-            }
-        });
-    }
-
-    /** Creates or replaces a file, until the client's transaction rolls back. */
-    void write(ProjectFile file, ProjectEdits.DdlClient client) throws IOException {
-        ProjectFile old = factory.plans().catalog().files().stream()
-                .filter(each -> each.path().equals(file.path()))
-                .findFirst()
-                .orElse(null);
-        if (old != null) {
-            requireUnchanged(old);
-        }
-        write(readable(file));
-        onRollback(client, () -> {
-            requireUnchanged(file);
-            if (old == null) {
-                delete(Set.of(file.path()));
-            } else {
-                write(old);
-            }
-        });
-    }
-
-    /** Returns when the editable tables have followed. */
+    /** Creates, replaces or deletes a file, until the transaction rolls back. */
     void write(ProjectFile file) throws IOException {
-        apply(factory.plans().catalog(), List.of(file), Set.of());
-        factory.editable().update();
+        write(List.of(file), List.of(), List.of());
     }
 
-    /** Deletes files, and the positions of their sequences. */
-    void delete(Set<String> paths) throws IOException {
+    /**
+     * The same for several.
+     *
+     * @param steps run after the files have changed
+     * @param undo run after a rollback has changed them back
+     */
+    void write(List<ProjectFile> changed, List<Step> steps, List<Step> undo) throws IOException {
         ProjectCatalog before = factory.plans().catalog();
-        apply(before, List.of(), paths);
-        ProjectCatalog after = before;
-        for (String path : paths) {
-            after = after.with(file(path, ""));
-        }
-        factory.editable().sequences().forgetRemoved(ProjectSchema.of(before), ProjectSchema.of(after));
+        ProjectCatalog after = with(before, changed);
+        Step.WriteFiles edits = edits(before, after, changed);
+        OpenTransaction.Undo inverse =
+                new OpenTransaction.Undo(concat(edits.inverse(), undo, removedSequences(after, before)), List.of());
+        runner.carryOut(() -> transaction.change(concat(edits, steps, List.of()), inverse));
     }
 
-    /** The move fails if the file has appeared meanwhile. */
-    private void writeNew(Path file, String text) throws IOException {
-        Path hidden = folder.resolve("." + UUID.randomUUID() + ".tmp");
-        try {
-            AtomicFile.write(hidden, text);
-            Files.move(hidden, file);
-            AtomicFile.sync(folder);
-        } finally {
-            Files.deleteIfExists(hidden);
+    /** Changes files and then runs steps, which nothing undoes. It commits the transaction. */
+    void commit(List<ProjectFile> changed, List<Step> steps) throws IOException {
+        ProjectCatalog before = factory.plans().catalog();
+        ProjectCatalog after = with(before, changed);
+        List<Step> all = concat(edits(before, after, changed), steps, removedSequences(before, after));
+        runner.carryOut(() -> transaction.commitWith(all));
+    }
+
+    /** Deletes files, and commits the transaction. */
+    void delete(Set<String> paths) throws IOException {
+        commit(paths.stream().sorted().map(this::deleted).toList(), List.of());
+    }
+
+    /** Has a rollback delete a file that was committed, and then run steps. */
+    void deleteOnRollback(ProjectFile file, List<Step> steps) {
+        Step edit = new Step.WriteFiles(
+                List.of(new Step.FileEdit(file.path(), file.source().text(), null)));
+        onRollback(concat(edit, steps, List.of()).toArray(Step[]::new));
+    }
+
+    /** Records what undoes a change that the caller makes next. */
+    void onRollback(Step... undo) {
+        runner.carryOut(() -> transaction.change(List.of(), new OpenTransaction.Undo(undo)));
+    }
+
+    /** Has a step run when the transaction ends, in either way. */
+    void atEnd(Step step) {
+        runner.carryOut(() -> transaction.change(List.of(), new OpenTransaction.Undo(List.of(step), List.of(step))));
+    }
+
+    /** @param starts by name, the next value of each */
+    void restartSequences(Map<String, Long> starts) {
+        starts.forEach((name, start) -> {
+            Step undo =
+                    new Step.SetSequence(name, factory.editable().sequences().position(name));
+            Step restart = new Step.SetSequence(name, new StoredSequences.Position(start, false));
+            runner.carryOut(() -> transaction.change(List.of(restart), new OpenTransaction.Undo(undo)));
+        });
+    }
+
+    private static List<Step> concat(Step first, List<Step> second, List<Step> third) {
+        return Stream.of(List.of(first), second, third).flatMap(List::stream).toList();
+    }
+
+    private static ProjectCatalog with(ProjectCatalog catalog, List<ProjectFile> changed) {
+        ProjectCatalog next = catalog;
+        for (ProjectFile file : changed) {
+            next = next.with(readable(file));
+        }
+        return next;
+    }
+
+    private static List<Step> removedSequences(ProjectCatalog before, ProjectCatalog after) {
+        Set<String> names = new TreeSet<>(ProjectSchema.of(before).sequences().keySet());
+        if (!names.isEmpty()) {
+            names.removeAll(ProjectSchema.of(after).sequences().keySet());
+        }
+        return names.stream()
+                .<Step>map(name -> new Step.SetSequence(name, null))
+                .toList();
+    }
+
+    /** Fails now for what would keep a recorded change from finishing. Of several versions of a file, the last counts. */
+    private Step.WriteFiles edits(ProjectCatalog before, ProjectCatalog after, List<ProjectFile> changed)
+            throws IOException {
+        Map<String, Step.FileEdit> edits = new TreeMap<>();
+        for (ProjectFile file : changed) {
+            Path place = folder.resolve(file.path()).toAbsolutePath();
+            requireUnlocked(file.path());
+            if (!Files.isWritable(Objects.requireNonNull(place.getParent()))) {
+                throw new AccessDeniedException(place.toString());
+            }
+            String text = file.source().text();
+            edits.put(
+                    file.path(),
+                    new Step.FileEdit(file.path(), FolderCopy.textOf(place), text.isEmpty() ? null : text));
+        }
+        for (ProjectFile old : before.files()) {
+            if (edits.containsKey(old.path())) {
+                requireUnchanged(old);
+            }
+        }
+        requireCommittedInputs(after, changed);
+        return new Step.WriteFiles(List.copyOf(edits.values()));
+    }
+
+    /** Another transaction's rollback must not take away what these files use. */
+    private void requireCommittedInputs(ProjectCatalog next, List<ProjectFile> changed) {
+        Set<String> locked = transaction.lockedFiles();
+        Set<SqlFile> sources = changed.stream().map(ProjectFile::source).collect(Collectors.toSet());
+        for (Definition other :
+                locked.isEmpty() ? List.<Definition>of() : next.definitions().all()) {
+            String path = next.fileOf(other).path();
+            if (locked.contains(path)
+                    && DefinitionFiles.usesOf(next, other)
+                            .anyMatch(use -> sources.contains(use.statement().file()))) {
+                throw new DdlRunner.LockedFileException(path);
+            }
         }
     }
 
-    /** Lets other statements run during a long wait, after which this one changes no more files. */
+    /** Lets other statements run during a long wait. */
     <T> T unlocked(Supplier<T> wait) {
-        lock.unlock();
-        try {
-            return wait.get();
-        } finally {
-            lock.lock();
-        }
-    }
-
-    private boolean isApplied(Predicate<ProjectFile> isWanted) {
-        ProjectCatalog catalog = applied.get();
-        if (catalog == null) {
-            throw new SqlFailure(SqlState.SQL_UNAVAILABLE, "the server is stopping");
-        }
-        return catalog.files().stream().anyMatch(isWanted);
+        return runner.unlocked(wait);
     }
 
     static void await(BooleanSupplier condition, Runnable checkCanceled) {

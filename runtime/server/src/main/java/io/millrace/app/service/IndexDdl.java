@@ -1,6 +1,7 @@
 package io.millrace.app.service;
 
 import io.millrace.app.rules.ProjectIndexes;
+import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.postgres.syntax.IndexDefinition;
 import io.millrace.planner.text.Definitions.Definition;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Runs a client's {@code CREATE INDEX} and {@code DROP INDEX}, and has indexes follow the changes of their tables. For one statement. */
 record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.DdlClient client) {
@@ -72,10 +72,8 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
         }
         String stem = index.qualifiedName().replaceAll("[^\\w.]|^[._]", "x");
         String dialect = SqlDialect.of(factory.project().variables()) == SqlDialect.POSTGRES ? "" : DIALECT;
-        files.write(
-                files.file(
-                        files.freePath(stem.substring(0, Math.min(100, stem.length()))), dialect + index.sql() + ";\n"),
-                client);
+        files.write(files.file(
+                files.freePath(stem.substring(0, Math.min(100, stem.length()))), dialect + index.sql() + ";\n"));
         return files.unlocked(() -> {
             table.indexes().build(table.moment().columns(), () -> {
                 client.checkCanceled();
@@ -86,7 +84,7 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
     }
 
     void drop(String qualifiedName) throws IOException {
-        rewrite(index -> Optional.of(index).filter(kept -> !kept.qualifiedName().equals(qualifiedName)), true);
+        rewrite(index -> Optional.of(index).filter(kept -> !kept.qualifiedName().equals(qualifiedName)));
     }
 
     /** @param columns see {@link IndexDefinition#following} */
@@ -94,26 +92,35 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
         // Those in the table's own file have followed already, if the statement was appended to it.
         Map<String, String> all = new HashMap<>(columns);
         columns.values().forEach(column -> all.putIfAbsent(column, column));
-        rewrite(index -> index.table().equals(table) ? index.following(all) : Optional.of(index), true);
+        rewrite(index -> index.table().equals(table) ? index.following(all) : Optional.of(index));
     }
 
-    /** @param newName null if the table is dropped */
-    void followTable(String table, @Nullable String newName) throws IOException {
-        rewrite(
-                index -> index.table().equals(table)
-                        ? Optional.ofNullable(newName).map(index::on)
-                        : Optional.of(index),
-                false);
+    /** The files that change when a table is renamed. */
+    List<ProjectFile> afterRename(ProjectCatalog catalog, String table, String newName) {
+        return rewritten(catalog, index -> Optional.of(index.table().equals(table) ? index.on(newName) : index));
+    }
+
+    /** The files that change when tables are dropped. */
+    List<ProjectFile> withoutTables(ProjectCatalog catalog, Set<String> tables) {
+        return rewritten(catalog, index -> Optional.of(index).filter(kept -> !tables.contains(kept.table())));
+    }
+
+    private void rewrite(Function<IndexDefinition, Optional<IndexDefinition>> change) throws IOException {
+        List<ProjectFile> changed = rewritten(factory.plans().catalog(), change);
+        if (!changed.isEmpty()) {
+            files.write(changed, List.of(), List.of());
+        }
     }
 
     /** Replaces or removes statements where they stand. A file that has nothing else is deleted. */
-    private void rewrite(Function<IndexDefinition, Optional<IndexDefinition>> change, boolean isReversible)
-            throws IOException {
+    private List<ProjectFile> rewritten(
+            ProjectCatalog catalog, Function<IndexDefinition, Optional<IndexDefinition>> change) {
         Map<ProjectFile, String> texts = new LinkedHashMap<>();
-        for (ProjectIndexes.Created index : all().stream()
-                .sorted(Comparator.comparing(
-                        each -> -each.statement().position().offset()))
-                .toList()) {
+        for (ProjectIndexes.Created index : new ProjectIndexes(catalog)
+                .created().stream()
+                        .sorted(Comparator.comparing(
+                                each -> -each.statement().position().offset()))
+                        .toList()) {
             Optional<IndexDefinition> next = change.apply(index.definition());
             if (!next.equals(Optional.of(index.definition()))) {
                 SqlStatement old = index.statement();
@@ -131,17 +138,10 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
                                         .orElse(rest.replaceFirst("^\\s*;\\n?", "")));
             }
         }
-        for (Map.Entry<ProjectFile, String> edit : texts.entrySet()) {
-            ProjectFile old = edit.getKey();
-            files.requireUnchanged(old);
-            if (edit.getValue().replace(DIALECT, "").isBlank()) {
-                files.delete(Set.of(old.path()));
-            } else {
-                files.write(FileChanges.readable(files.file(old.path(), edit.getValue())));
-            }
-            if (isReversible) {
-                files.onRollback(client, () -> files.write(old));
-            }
-        }
+        return texts.entrySet().stream()
+                .map(edit -> edit.getValue().replace(DIALECT, "").isBlank()
+                        ? files.deleted(edit.getKey().path())
+                        : files.file(edit.getKey().path(), edit.getValue()))
+                .toList();
     }
 }

@@ -6,6 +6,8 @@ import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.server.catalog.CatalogStore;
+import io.millrace.server.catalog.PipelineOrders.Flag;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,10 +27,10 @@ final class InputRestarts {
     /** By pipeline: why its state no longer fits its input. */
     private final Map<String, String> causes = new ConcurrentHashMap<>();
 
-    /** The readers whose restart the user has accepted with a decision about a table that they read. */
-    private final Set<String> accepted = ConcurrentHashMap.newKeySet();
+    private final CatalogStore catalog;
 
-    InputRestarts(VersionChange.Context context, ProjectGraph graph) {
+    InputRestarts(VersionChange.Context context, ProjectGraph graph, CatalogStore catalog) {
+        this.catalog = catalog;
         this.context = context;
         this.graph = graph;
         this.rule = context.rule();
@@ -37,6 +39,11 @@ final class InputRestarts {
 
     void inputChanged(String pipeline, String cause) {
         causes.put(pipeline, cause);
+    }
+
+    /** By pipeline; see {@link #cause}. */
+    Map<String, String> causes() {
+        return Map.copyOf(causes);
     }
 
     /** Why a pipeline has to restart from scratch; null if it does not. */
@@ -50,20 +57,20 @@ final class InputRestarts {
         for (PlannedTable table : tables) {
             graph.readersOf(ProjectGraph.topic(table)).forEach((reader, script) -> {
                 if (states.hasResumableState(reader, script, context.runtime().traits())) {
-                    accepted.add(reader);
+                    catalog.set(reader, Flag.MAY_RESTART, true);
                 }
             });
         }
     }
 
     boolean isAccepted(String pipeline) {
-        return accepted.contains(pipeline);
+        return catalog.has(pipeline, Flag.MAY_RESTART);
     }
 
     /** The pipeline's state is gone. */
     void dropped(String pipeline) {
         causes.remove(pipeline);
-        accepted.remove(pipeline);
+        catalog.set(pipeline, Flag.MAY_RESTART, false);
     }
 
     /**

@@ -17,6 +17,7 @@ import io.millrace.planner.catalog.ProjectPlanner;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.StatementKind;
+import io.millrace.server.catalog.CatalogStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ public final class LocalPipelines {
                 variables,
                 new ProjectCatalog.Options(List.of("."), file -> false, layout.storedVersions(Map.of())));
         this.harms = new RebuildHarms(runtime, project);
-        this.stateCheck = new StateCheck(runtime, project);
+        this.stateCheck = new StateCheck(runtime, project, new CatalogStore());
     }
 
     private Stream<Pipeline> pipelines() {

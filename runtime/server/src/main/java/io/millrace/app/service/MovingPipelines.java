@@ -1,5 +1,6 @@
 package io.millrace.app.service;
 
+import io.millrace.app.pipeline.KnownLineages;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.engine.align.Timeline;
@@ -145,6 +146,6 @@ public final class MovingPipelines {
     /** Deletes the state of a pipeline. The server will not take it for lost. */
     public void forget(String pipeline) {
         project.states().delete(pipeline);
-        new StateCheck(runtime, project).dropped(pipeline);
+        project.states().setKnownLineages(pipeline, KnownLineages.ANY);
     }
 }

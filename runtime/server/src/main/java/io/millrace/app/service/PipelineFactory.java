@@ -23,6 +23,13 @@ interface PipelineFactory {
     @Nullable
     PlannedScript plan(String name, SqlFile file, boolean thoroughly);
 
+    /** Whether a command has stopped a pipeline, also in an earlier process. */
+    default boolean isStopped(String name) {
+        return false;
+    }
+
+    default void setStopped(String name, boolean isStopped) {}
+
     /** Makes what a planned file needs and what is ours to make: topics on our own broker. */
     void prepare(String name, PlannedScript script);
 

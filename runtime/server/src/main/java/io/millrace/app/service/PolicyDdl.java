@@ -13,15 +13,16 @@ import io.millrace.planner.text.StatementKind;
 import io.millrace.serve.rights.PolicyReader;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.catalog.Step;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Runs a client's statement about row-level security. Each policy gets a file of its own. */
@@ -65,7 +66,7 @@ final class PolicyDdl {
         } else if (statement.policy() != null) {
             throw new SqlFailure(SqlState.DUPLICATE_TABLE, named(statement, table) + " already exists");
         }
-        return new ProjectEdits.Defined((table + " " + statement.name()).strip(), List.of(), null);
+        return new ProjectEdits.Defined((table + " " + statement.name()).strip(), List.of());
     }
 
     private static String named(PolicyStatement statement, String table) {
@@ -95,7 +96,7 @@ final class PolicyDdl {
         // The file is in the dialect in which the statement was read, so that it is cut into the same tokens.
         String sql = "SET '" + SqlDialect.KEY + "' = 'postgres';\n" + path
                 + ClientText.of(text, SqlDialect.POSTGRES).plainSql() + ";\n";
-        files.write(files.file(files.freePath(table.replaceAll("[^\\w.-]", "_") + "_policy"), sql), client);
+        files.write(files.file(files.freePath(table.replaceAll("[^\\w.-]", "_") + "_policy"), sql));
     }
 
     private void remove(PolicyStatement statement, String table, List<ProjectPolicies.Declared> found)
@@ -109,28 +110,33 @@ final class PolicyDdl {
         } else if (found.isEmpty() && !isAccepted && !statement.isConditional()) {
             throw new SqlFailure(SqlState.UNKNOWN_SETTING, named(statement, table) + " does not exist");
         }
+        List<ProjectFile> deleted = new ArrayList<>();
         for (ProjectPolicies.Declared each : found) {
-            ProjectFile file = each.file();
-            files.requireUnchanged(file);
-            if (Stream.concat(file.directives().stream(), Objects.requireNonNull(file.script()).statements().stream())
-                            .filter(other -> other.kind() != StatementKind.SET)
-                            .count()
-                    > 1) {
-                throw new SqlFailure(
-                        SqlState.NOT_SUPPORTED,
-                        file.path() + " holds more than this statement",
-                        "Edit " + file.path() + " instead.");
-            }
-            files.delete(Set.of(file.path()));
-            if (statement.action() == PolicyStatement.Action.DISABLE) { // DROP does not run in a transaction
-                files.onRollback(client, () -> files.write(file));
-            }
+            deleted.add(files.deleted(ownFile(files, each)));
         }
         if (statement.action() == PolicyStatement.Action.DISABLE) {
-            enforcer.change(now -> now.with(table, null));
-            client.onRollback(() -> enforcer.change(now -> now.with(table, accepted)));
+            files.write(
+                    deleted,
+                    List.of(new Step.SetProtection(table, null)),
+                    List.of(new Step.SetProtection(table, accepted)));
         } else {
-            enforcer.change(now -> now.withoutPolicy(table, statement.name()));
+            files.commit(deleted, List.of(new Step.DropPolicy(table, statement.name())));
         }
+    }
+
+    /** The path of a statement's file, if nothing else would be lost with it. */
+    static String ownFile(FileChanges files, ProjectPolicies.Declared statement) throws IOException {
+        ProjectFile file = statement.file();
+        files.requireUnchanged(file);
+        if (Stream.concat(file.directives().stream(), Objects.requireNonNull(file.script()).statements().stream())
+                        .filter(other -> other.kind() != StatementKind.SET)
+                        .count()
+                > 1) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    file.path() + " holds more than this statement",
+                    "Edit " + file.path() + " instead.");
+        }
+        return file.path();
     }
 }

@@ -118,6 +118,22 @@ final class PolicyEnforcer {
         }
     }
 
+    /** The same, but fails unless it is stored. It also works before the files have been read. */
+    synchronized void changeDurably(UnaryOperator<Protection> change) {
+        try {
+            if (files == null) {
+                change.apply(Protection.read(file).orElse(Protection.NONE)).write(file);
+            } else {
+                change(change);
+                if (!protection.equals(stored)) {
+                    protection.write(file);
+                }
+            }
+        } catch (IOException e) {
+            throw new MillraceException(ErrorCode.IO, file + " cannot be written: " + e, null, e);
+        }
+    }
+
     /** Accepts the policies of edited tables that have their new rows. Called regularly, when all pipelines know the newest files. */
     void confirm() {
         List<String> waiting = refresh();

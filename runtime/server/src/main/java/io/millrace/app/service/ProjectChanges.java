@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +64,8 @@ public final class ProjectChanges implements ChangeControl {
     /** What the files in a folder would change in a project that does not run. */
     public static ChangePlan plan(
             PipelineRuntime runtime, Project project, RemotePipelines elsewhere, Path files, boolean comparesRows) {
-        return new ChangePlanner(runtime, project, elsewhere, Map.of()).plan(files, comparesRows, null);
+        return new ChangePlanner(runtime, project, elsewhere, ChangePlanner.Server.none())
+                .plan(files, comparesRows, null);
     }
 
     @Override
@@ -87,7 +87,10 @@ public final class ProjectChanges implements ChangeControl {
                         context.runtime(),
                         context.project(),
                         elsewhere,
-                        factory.graph().shownVersions())
+                        new ChangePlanner.Server(
+                                factory.graph().shownVersions(),
+                                factory.restarts().causes(),
+                                factory.catalog()))
                 .plan(files, comparesRows, factory.starts()::awaitSnapshot);
     }
 

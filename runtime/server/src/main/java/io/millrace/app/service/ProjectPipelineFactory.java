@@ -23,10 +23,12 @@ import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.server.catalog.CatalogStore;
+import io.millrace.server.catalog.PipelineOrders;
+import io.millrace.server.catalog.PipelineOrders.Flag;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -39,6 +41,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final PipelineRuntime runtime;
     private final Project project;
     private final ServedTables served;
+    private final CatalogStore catalog;
     private final Notices notices;
     private final TableOwners owners = new TableOwners();
     private final ShownTables shown;
@@ -57,6 +60,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final OutdatedPlans outdated;
     private final ProjectTopics topics;
     private final VersionChanges changes;
+    private final StartDecider decider;
     private final VersionStarts starts;
     private final EditableTables editable;
     private final StateCheck stateCheck;
@@ -65,12 +69,11 @@ final class ProjectPipelineFactory implements PipelineFactory {
     /** By pipeline: the decision without which no version can start. */
     private final Map<String, MillraceException> undecided = new ConcurrentHashMap<>();
 
-    /** The pipelines whose state was dropped, and which take no other in its place. */
-    private final Set<String> startingEmpty = ConcurrentHashMap.newKeySet();
-
     private volatile PipelineAlerts alerts = PipelineAlerts.none();
 
-    ProjectPipelineFactory(PipelineRuntime runtime, Project project, ServedTables served, Notices notices) {
+    ProjectPipelineFactory(
+            PipelineRuntime runtime, Project project, ServedTables served, CatalogStore catalog, Notices notices) {
+        this.catalog = catalog;
         this.runtime = runtime;
         this.project = project;
         this.served = served;
@@ -91,11 +94,12 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.renames = new Renames(context, plans, stored);
         this.predecessors = new Predecessors(context, plans, graph, stored, renames);
         this.inheritance = new Inheritance(context, predecessors);
-        this.restarts = new InputRestarts(context, graph);
+        this.restarts = new InputRestarts(context, graph, catalog);
         this.droppedState = new DroppedState(context, plans, stored, predecessors);
-        this.changes = new VersionChanges(context, predecessors, renames);
+        this.changes = new VersionChanges(context, predecessors, renames, catalog);
+        this.decider = new StartDecider(context, plans, catalog, predecessors, changes, droppedState, restarts);
         this.starts = new VersionStarts(context, restarts, policies, notices);
-        this.stateCheck = new StateCheck(runtime, project);
+        this.stateCheck = new StateCheck(runtime, project, catalog);
         this.editable = new EditableTables(this, served, notices);
     }
 
@@ -110,6 +114,34 @@ final class ProjectPipelineFactory implements PipelineFactory {
         return plans.hosted().containsKey(pipeline)
                 ? context.history().loss(source, script)
                 : context.history().loss(source, pipeline, script);
+    }
+
+    CatalogStore catalog() {
+        return catalog;
+    }
+
+    @Override
+    public boolean isStopped(String name) {
+        return catalog.has(name, Flag.STOPPED);
+    }
+
+    @Override
+    public void setStopped(String name, boolean isStopped) {
+        catalog.set(name, Flag.STOPPED, isStopped);
+        if (!catalog.isDurable()) {
+            notices.say(
+                    name,
+                    "The catalog cannot be written now. Until it can, a restart forgets that " + name + " was "
+                            + (isStopped ? "stopped." : "started."));
+        }
+    }
+
+    /** Serves the last rows of a pipeline that an earlier process has stopped. */
+    void showStopped(String name) {
+        project.states()
+                .folderOf(name)
+                .map(folder -> project.states().scriptOf(name, folder))
+                .ifPresent(script -> show(name, script));
     }
 
     ProjectGraph graph() {
@@ -178,10 +210,22 @@ final class ProjectPipelineFactory implements PipelineFactory {
                 .toList();
     }
 
-    /** Deletes the rows of a maintained table and the state of its pipeline, which has ended. */
-    void deleteTable(String pipeline, String table) {
-        project.states().delete(pipeline);
-        topics.delete(Set.of(ServedFormat.topic(table)));
+    /**
+     * Deletes the rows of a table, and the state of its pipeline.
+     *
+     * @param pipeline has ended; null for an editable table
+     */
+    void deleteTable(@Nullable String pipeline, String table) {
+        if (pipeline != null) {
+            forget(pipeline);
+            project.states().delete(pipeline);
+        }
+        deleteTopic(ServedFormat.topic(table));
+    }
+
+    /** Deletes the topics of its versions too. */
+    void deleteTopic(String topic) {
+        topics.deleteAsLeader(topic, catalog::confirmWriter);
     }
 
     Project project() {
@@ -278,20 +322,43 @@ final class ProjectPipelineFactory implements PipelineFactory {
     public Versions versions(String name, PlannedScript newest) {
         undecided.remove(name);
         PipelineStates.Versions chosen = held.choose(name, newest);
-        if (restarts.cause(name) != null) {
-            PlannedScript last = Objects.requireNonNullElse(chosen.now(), chosen.wanted());
-            Versions inCopy = continueInCopy(name, last, chosen);
-            if (inCopy != null) {
-                return inCopy;
-            }
-            MillraceException obstacle = restart(name, last, chosen.wanted());
-            if (obstacle != null) {
-                return withoutStart(name, last, obstacle);
-            }
-            chosen = held.choose(name, newest);
-        }
-        PlannedScript now = chosen.now();
         PlannedScript wanted = chosen.wanted();
+        if (restarts.cause(name) == null) {
+            beginVersion(name, wanted);
+        }
+        StartDecider.Facts facts = decider.facts(
+                name, newest, chosen, last -> starts.isRunning(name) ? null : stateCheck.examine(name, last));
+        awaitOthers(facts);
+
+        StartDecision decision = decider.decide(facts);
+        if (decision instanceof StartDecision.Wait wait) {
+            return hold(name, facts.last(), wait);
+        } else if (decision instanceof StartDecision.Restart restart) {
+            notices.say(name, name + " restarts from scratch: " + restart.cause());
+            changes.choose(name, wanted, OnChange.REBUILD); // its start need not ask again, nor its own readers
+            catalog.set(name, Flag.MAY_RESTART, false);
+            transitions.reset(name);
+            dropped(name);
+            return versions(name, newest);
+        } else if (decision instanceof StartDecision.Return) {
+            project.states().tookOver(name, wanted);
+        } else if (decision instanceof StartDecision.Succeed succeed) {
+            inherit(facts);
+            starts.decided(name, wanted, succeed.verdict());
+        } else if (decision instanceof StartDecision.Edit edit) {
+            if (facts.inputChange() != null) {
+                restarts.dropped(name);
+                graph.planned(name, wanted);
+            }
+            starts.decided(name, wanted, edit.verdict());
+            if (edit.isBeside()) {
+                return new Versions(facts.last(), wanted, chosen.isUndone());
+            }
+        }
+        return new Versions(wanted, null, chosen.isUndone());
+    }
+
+    private void beginVersion(String name, PlannedScript wanted) {
         starts.forget(name);
         graph.planned(name, wanted);
         PlannedScript invalid = invalidated.get(name);
@@ -299,112 +366,47 @@ final class ProjectPipelineFactory implements PipelineFactory {
             transitions.discard(name, invalid);
             invalidated.remove(name);
         }
-        PlannedScript last = now == null ? wanted : now;
-        MillraceException doubt = starts.isRunning(name) ? null : stateCheck.examine(name, last);
-        doubt = doubt != null ? doubt : held.outdatedRollback(name, newest);
-        doubt = doubt != null ? doubt : runtime.functionJars().mismatch(name, wanted);
-        if (doubt != null) {
-            return new Versions(last, null, false, doubt);
-        }
-        List<Predecessor> found = startingEmpty.contains(name) ? List.of() : predecessors.of(name, wanted);
-        if (now == null) {
-            MillraceException obstacle = found.isEmpty() ? obstacleOfNew(name, wanted) : succeed(name, wanted, found);
-            return obstacle == null
-                    ? new Versions(wanted, null, chosen.isUndone())
-                    : withoutStart(name, wanted, obstacle);
-        }
-        MillraceException sinks = changes.undecidedSinks(name, wanted, found);
-        if (sinks != null) {
-            return new Versions(now, null, false, sinks);
-        }
-        inheritance.begin(name, wanted, found, changes.restartedSinks(name, wanted, found));
-        renames.awaitCopies(name, now, wanted, false);
-        return afterEdit(name, now, wanted, chosen.isUndone());
     }
 
-    /** Why a pipeline without a predecessor waits for a decision; null if it does not. */
-    private @Nullable MillraceException obstacleOfNew(String name, PlannedScript script) {
-        changes.requireNoCopy(name, script);
-        return startingEmpty.contains(name)
-                ? null
-                : droppedState.obstacle(name, script, changes.choiceFor(name, script));
-    }
-
-    private Versions afterEdit(String name, PlannedScript now, PlannedScript wanted, boolean isUndone) {
-        VersionChanges.Verdict verdict = decide(name, now, wanted);
-        boolean canOldRun = runtime.functionJars().mismatch(name, now) == null;
-        if (verdict instanceof VersionChanges.Wait wait) {
-            if (canOldRun) {
-                return new Versions(now, null, false, wait.reason());
-            }
-            show(name, now); // readers keep its last rows
-            return withoutStart(name, now, wait.reason());
+    /** Lets the other pipelines of the same edit release their tables, and copy the renamed ones. */
+    private void awaitOthers(StartDecider.Facts facts) {
+        String name = facts.name();
+        List<Predecessor> found = facts.predecessors();
+        if (facts.inputChange() != null) {
+            renames.awaitCopies(name, facts.last(), facts.wanted(), true);
+        } else if (facts.now() == null
+                && !found.isEmpty()
+                && !predecessors.isUnchangedReturn(name, facts.wanted(), found)) {
+            inheritance.requireReleased(name, found);
+            renames.awaitCopies(name, found.get(0).version().script(), facts.wanted(), false);
+        } else if (facts.now() != null
+                && facts.doubt() == null
+                && changes.undecidedSinks(name, facts.wanted(), found) == null) {
+            inherit(facts);
+            renames.awaitCopies(name, facts.last(), facts.wanted(), false);
         }
-        starts.decided(name, wanted, verdict);
-        boolean isBeside = verdict instanceof VersionChanges.Resume
-                || (verdict instanceof VersionChanges.Rebuild rebuild
-                        && rebuild.change().canRunBeside());
-        return isBeside && canOldRun ? new Versions(now, wanted, isUndone) : new Versions(wanted, null, isUndone);
     }
 
-    /** Null unless the input of a pipeline was replaced because columns were renamed. */
-    private @Nullable Versions continueInCopy(String name, PlannedScript last, PipelineStates.Versions chosen) {
-        PlannedScript wanted = chosen.wanted();
-        renames.awaitCopies(name, last, wanted, true);
-        VersionChanges.Verdict verdict =
-                changes.decideAfterReplacement(name, changes.compare(name, last, wanted, plans.maintainedBy(name)));
-        if (verdict instanceof VersionChanges.Wait wait) {
-            return withoutStart(name, last, wait.reason());
-        } else if (verdict == null) {
-            return null;
+    private void inherit(StartDecider.Facts facts) {
+        Set<String> restarted = changes.restartedSinks(facts.name(), facts.wanted(), facts.predecessors());
+        inheritance.begin(facts.name(), facts.wanted(), facts.predecessors(), restarted);
+    }
+
+    private Versions hold(String name, PlannedScript last, StartDecision.Wait wait) {
+        if (wait.meanwhile() == StartDecision.Meanwhile.SERVES_LAST_ROWS) {
+            show(name, last);
         }
-        restarts.dropped(name);
-        graph.planned(name, wanted);
-        starts.decided(name, wanted, verdict);
-        return new Versions(wanted, null, chosen.isUndone());
-    }
-
-    private Versions withoutStart(String name, PlannedScript script, MillraceException reason) {
-        undecided.put(name, reason);
-        return new Versions(script, null, false, reason);
-    }
-
-    /** Drops the state of a pipeline whose input has changed; or returns why that needs a decision. */
-    private @Nullable MillraceException restart(String name, PlannedScript last, PlannedScript wanted) {
-        MillraceException obstacle = restarts.isAccepted(name) || changes.choiceFor(name, wanted) == OnChange.REBUILD
-                ? null
-                : restarts.obstacle(name, last, plans.maintainedBy(name));
-        if (obstacle == null) {
-            notices.say(name, name + " restarts from scratch: " + restarts.cause(name));
-            transitions.reset(name);
-            dropped(name);
-            changes.choose(name, wanted, OnChange.REBUILD); // its start need not ask again, nor its own readers
+        if (wait.meanwhile() != StartDecision.Meanwhile.RUNS_IF_IT_CAN) {
+            undecided.put(name, wait.reason());
         }
-        return obstacle;
+        return new Versions(last, null, false, wait.reason());
     }
 
     private void dropped(String name) {
         starts.forget(name);
         stateCheck.dropped(name);
         restarts.dropped(name);
-        startingEmpty.add(name);
-    }
-
-    /** Has a pipeline without a current version start from the state of its predecessors; or returns why that needs a decision. */
-    private @Nullable MillraceException succeed(String name, PlannedScript script, List<Predecessor> found) {
-        if (predecessors.isUnchangedReturn(name, script, found)) {
-            project.states().tookOver(name, script);
-            return null;
-        }
-        inheritance.requireReleased(name, found);
-        renames.awaitCopies(name, found.get(0).version().script(), script, false);
-        VersionChanges.Verdict verdict = changes.decideStart(name, script, plans.maintainedBy(name), found);
-        if (verdict instanceof VersionChanges.Wait wait) {
-            return wait.reason();
-        }
-        inheritance.begin(name, script, found, changes.restartedSinks(name, script, found));
-        starts.decided(name, script, verdict);
-        return null;
+        catalog.set(name, Flag.STARTS_EMPTY, true);
     }
 
     private VersionChanges.Verdict decide(String name, PlannedScript now, PlannedScript wanted) {
@@ -457,7 +459,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         } finally {
             if (project.states().has(name, script)) { // also if it has failed after it became the current version
                 inheritance.complete(name, script);
-                startingEmpty.remove(name);
+                catalog.set(name, Flag.STARTS_EMPTY, false);
             }
         }
         if (isNext && !RestartPolicy.of(script, runtime.traits()).allowsShadow()) {
@@ -592,6 +594,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public void end(String name) {
+        catalog.changeOrders(name, orders -> PipelineOrders.NONE);
         restarts.dropped(name);
         undecided.remove(name);
         droppedState.record(name);

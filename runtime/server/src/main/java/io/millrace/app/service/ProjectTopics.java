@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the topics that a project's tables name, and deletes those of its served tables. */
@@ -72,6 +74,19 @@ final class ProjectTopics {
                     }
                 }
             }
+        }
+    }
+
+    /**
+     * The same for one topic. It deletes by ids that it has read before the check, so a paused process cannot delete what its successor has created.
+     *
+     * @param requireLead fails if another process runs the project
+     */
+    void deleteAsLeader(String topic, Runnable requireLead) {
+        try (Topics topics = new Topics(project.bootstrapServers(), ANSWER)) {
+            Map<String, Uuid> ids = topics.ids(name -> name.equals(topic) || ServedFormat.isVersionTopic(name, topic));
+            requireLead.run();
+            ids.forEach(topics::delete);
         }
     }
 

@@ -81,7 +81,16 @@ final class ProjectWatcher {
      * What has changed since the last call that succeeded; pipelines that are gone come first, since others may take their tables.
      */
     List<Change> look() {
-        unreported.addAll(folder.look());
+        return report(folder.look());
+    }
+
+    /** The same for the files that DDL has just changed. */
+    List<Change> lookAt(Set<String> paths) {
+        return report(folder.readNow(paths));
+    }
+
+    private List<Change> report(List<SqlFolder.Change> read) {
+        unreported.addAll(read);
         while (!unreported.isEmpty()) {
             take(unreported.element());
             unreported.remove();

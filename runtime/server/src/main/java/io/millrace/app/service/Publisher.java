@@ -69,6 +69,10 @@ public final class Publisher implements AutoCloseable {
     private Map<String, List<ServedIndex>> publishedIndexes = Map.of();
     private boolean isFailureTold;
 
+    public Publisher(String bootstrapServers, @Nullable Path project, Service service, Supplier<RowPolicies> policies) {
+        this(bootstrapServers, project, service::writtenTables, policies);
+    }
+
     /**
      * @param project in whose folder entries wait; null: in a temporary one
      * @param tables those that are written now

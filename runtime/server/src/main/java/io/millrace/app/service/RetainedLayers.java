@@ -308,7 +308,7 @@ final class RetainedLayers {
 
     private ChangePlanner trials() {
         if (trials == null) {
-            trials = new ChangePlanner(runtime, project, elsewhere, Map.of());
+            trials = new ChangePlanner(runtime, project, elsewhere, ChangePlanner.Server.none());
         }
         return trials;
     }

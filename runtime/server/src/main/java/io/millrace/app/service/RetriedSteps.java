@@ -37,9 +37,12 @@ final class RetriedSteps {
      */
     boolean attempt(String what, Runnable step) {
         Failure before = failures.get(what);
-        if (before != null && nanoTime.getAsLong() - before.retryNanos() < 0) {
-            return false;
-        }
+        return (before == null || nanoTime.getAsLong() - before.retryNanos() >= 0) && attemptNow(what, step);
+    }
+
+    /** The same without a pause after a failure. */
+    boolean attemptNow(String what, Runnable step) {
+        Failure before = failures.get(what);
         try {
             step.run();
             failures.remove(what);

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Runs a client's {@code CREATE SCHEMA} and {@code DROP SCHEMA}, and applies its search path to other DDL. */
 final class SchemaDdl {
@@ -40,13 +41,15 @@ final class SchemaDdl {
     }
 
     /** Empty unless the statement is about a schema. */
-    Optional<ProjectEdits.Defined> run() throws IOException {
+    Optional<ProjectEdits.Defined> run(Supplier<DropDdl> cascade) throws IOException {
         Directive directive =
                 statements.size() == 1 ? Directive.of(statements.get(0)).orElse(null) : null;
         if (directive instanceof Directive.CreateSchema create) {
             return Optional.of(create(create));
         }
-        return directive instanceof Directive.DropSchema drop ? Optional.of(drop(drop)) : Optional.empty();
+        return directive instanceof Directive.DropSchema drop
+                ? Optional.of(drop(drop, cascade.get()))
+                : Optional.empty();
     }
 
     private boolean exists(String schema) {
@@ -58,12 +61,11 @@ final class SchemaDdl {
             return skipped(schema.name(), schema.isConditional(), SqlState.DUPLICATE_SCHEMA, "already exists");
         }
         String name = statements.get(0).dialect().quoted(schema.name());
-        files.apply(
-                catalog, List.of(files.file(files.freePath(schema.name()), "CREATE SCHEMA " + name + ";\n")), Set.of());
-        return new ProjectEdits.Defined(schema.name(), List.of(), "DROP SCHEMA IF EXISTS " + name);
+        files.write(files.file(files.freePath(schema.name()), "CREATE SCHEMA " + name + ";\n"));
+        return new ProjectEdits.Defined(schema.name(), List.of());
     }
 
-    private ProjectEdits.Defined drop(Directive.DropSchema schema) throws IOException {
+    private ProjectEdits.Defined drop(Directive.DropSchema schema, DropDdl cascade) throws IOException {
         String name = schema.name();
         if (!exists(name)) {
             return skipped(name, schema.isConditional(), SqlState.UNKNOWN_SCHEMA, "does not exist");
@@ -75,11 +77,11 @@ final class SchemaDdl {
                 .filter(member -> member.startsWith(name + "."))
                 .sorted()
                 .toList();
-        if (!members.isEmpty()) {
+        if (!members.isEmpty() && !schema.cascades()) {
             throw new SqlFailure(
                     SqlState.HAS_DEPENDENTS,
                     "cannot drop schema \"" + name + "\" because it has " + String.join(", ", members),
-                    "Drop those first. CASCADE does not do that.");
+                    "Drop those first, or add CASCADE.");
         }
         Set<String> paths = new HashSet<>();
         for (ProjectFile file : catalog.files()) {
@@ -94,8 +96,13 @@ final class SchemaDdl {
                 paths.add(file.path());
             }
         }
-        files.apply(catalog, List.of(), paths);
-        return new ProjectEdits.Defined(name, List.of(), null);
+        if (!schema.cascades()) {
+            files.delete(paths);
+            return new ProjectEdits.Defined(name, List.of());
+        }
+        List<String> dropped = cascade.schema(name, paths);
+        return new ProjectEdits.Defined(
+                name, dropped.isEmpty() ? List.of() : List.of("drop cascades to " + String.join(", ", dropped)));
     }
 
     private static ProjectEdits.Defined skipped(String name, boolean isConditional, SqlState state, String reason) {
@@ -103,6 +110,6 @@ final class SchemaDdl {
         if (!isConditional) {
             throw new SqlFailure(state, message);
         }
-        return new ProjectEdits.Defined(name, List.of(message + ", skipping"), null);
+        return new ProjectEdits.Defined(name, List.of(message + ", skipping"));
     }
 }

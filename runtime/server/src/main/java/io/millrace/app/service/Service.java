@@ -1,29 +1,23 @@
 package io.millrace.app.service;
 
-import io.millrace.access.Audit;
-import io.millrace.access.AuditEntry;
-import io.millrace.app.foreign.SchemaFollower;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.RemovedStates;
+import io.millrace.app.rules.Protection;
 import io.millrace.app.verify.TableCheck;
-import io.millrace.base.Liveness;
-import io.millrace.base.Threads;
 import io.millrace.connect.commits.CommitLog;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
-import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
-import io.millrace.planner.catalog.ProjectFile;
-import io.millrace.planner.catalog.ProjectFiles;
-import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.ChangeControl;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
-import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.server.catalog.CatalogStore;
+import io.millrace.server.catalog.storage.FolderCopy;
+import io.millrace.server.catalog.storage.KafkaCatalogLog;
 import io.millrace.sql.MomentQueries;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.Sequences;
@@ -32,11 +26,7 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,10 +34,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -61,21 +49,13 @@ public final class Service implements PipelineControl, AutoCloseable {
     /** For how long the state of a removed pipeline is kept by default. */
     public static final int REMOVED_STATE_DAYS = 30;
 
-    private static final long LOOK_MILLIS = 500;
     private static final long POLL_MILLIS = 20;
     private static final long ORDER_SECONDS = 30;
-    private static final String HAND_OVER = "hand pipelines over to their clusters";
 
-    private static final String FOLLOW_JOBS = "follow the jobs on clusters";
-
-    private final Liveness.Watch liveness = new Liveness.Watch("follows the SQL files");
     private final Notices notices;
-    private final CatchUpReport catchUp;
+
     private final RemotePipelines elsewhere;
     private final Map<String, Supervisor> supervisors = new ConcurrentSkipListMap<>();
-    private Map<String, List<PlannedTable>> shownElsewhere = Map.of();
-    /** The pipelines that have run in a job of the native engine, and not here since. */
-    private final Set<String> wereHosted = new HashSet<>();
 
     private volatile Supplier<List<ServedTable>> written = List::of;
     private PipelineAlerts alerts = PipelineAlerts.none();
@@ -86,37 +66,12 @@ public final class Service implements PipelineControl, AutoCloseable {
     private volatile boolean isClosed;
     private volatile @Nullable Started started;
     private volatile @Nullable ProjectChecks checks;
-    private volatile @Nullable SchemaFollower schemas;
-
-    /** The newest catalog whose changes have been handed to the pipelines. */
-    private volatile @Nullable ProjectCatalog lastCatalog;
-
-    private Set<String> notRun = Set.of();
-
-    /** Pipelines in which a version may have stopped waiting, so that their readers have to be planned again. */
-    private final Queue<Decision> decided = new ConcurrentLinkedQueue<>();
-
-    private final Semaphore newDecisions = new Semaphore(0);
-
-    /** Decisions whose effect on the layers the next look applies; of the watching thread. */
-    private final List<Decision> unanswered = new ArrayList<>();
-
-    /** @param answer completes when the pipeline's readers have been given their new plans */
-    private record Decision(String pipeline, CompletableFuture<Void> answer) {}
-
-    private final RetriedSteps steps;
-
-    /** By pipeline, in the order in which they are due. A change stays here until it has been applied or replaced. */
-    private final Map<String, ProjectWatcher.Change> unapplied = new LinkedHashMap<>();
-
-    /** Removed pipelines that no longer run, but whose end has not been recorded yet. */
-    private final Set<String> ending = new HashSet<>();
-
-    private Map<String, String> layoutNotes = Map.of();
+    private volatile @Nullable ProjectLoop loop;
+    private CatalogSettings settings = CatalogSettings.LOCAL;
+    private final CatalogStore store = new CatalogStore();
     private final Startup startup = new Startup();
 
-    private record Started(
-            ProjectPipelineFactory factory, DefinitionFiles definitions, StateExpiry expiry, ChangeControl changes) {}
+    private record Started(ProjectPipelineFactory factory, DdlRunner ddl, ChangeControl changes) {}
 
     public Service(Notices notices) {
         this(notices, RemotePipelines.NOTHING);
@@ -125,9 +80,8 @@ public final class Service implements PipelineControl, AutoCloseable {
     /** @param elsewhere pipelines of the folder that run on other machines; closed with this */
     public Service(Notices notices, RemotePipelines elsewhere) {
         this.notices = notices;
-        this.catchUp = new CatchUpReport(notices);
+
         this.elsewhere = elsewhere;
-        this.steps = new RetriedSteps(notices, System::nanoTime);
     }
 
     /** Has the alerts of its pipelines raised; said before they start. */
@@ -150,29 +104,38 @@ public final class Service implements PipelineControl, AutoCloseable {
         ddlServers = Set.copyOf(servers);
     }
 
+    /** Call it before the start. */
+    public void recoverWith(CatalogSettings newSettings) {
+        settings = newSettings;
+    }
+
     /** Sets for how long the state of a removed pipeline is kept; said before the pipelines start. */
     public void keepRemovedState(Duration retention) {
         removedStateRetention = retention;
     }
 
     /**
-     * Starts a pipeline for every file of a project, and follows the files from now on. Returns at once.
+     * Starts a pipeline for every file of a project, and follows the files from now on. It does not wait for them.
      *
      * @throws MillraceException if there is no such folder
      */
-    public void start(Project project, PipelineRuntime runtime, ServedTables served) {
-        start(new ProjectPipelineFactory(runtime, project, served, notices));
+    public void start(Project project, PipelineRuntime runtime, ServedTables served) throws InterruptedException {
+        start(new ProjectPipelineFactory(runtime, project, served, store, notices));
     }
 
     /** Gets ready for a project that another process runs. */
     public Standby standBy(Project project, PipelineRuntime runtime, ServedTables served) {
         startup.standsBy();
         return new Standby(
-                project, runtime, new ProjectPipelineFactory(runtime, project, served, notices), elsewhere, notices);
+                project,
+                runtime,
+                new ProjectPipelineFactory(runtime, project, served, store, notices),
+                elsewhere,
+                notices);
     }
 
     /** Starts with what a standby has, when the other process has ended. */
-    public void start(Standby standby) {
+    public void start(Standby standby) throws InterruptedException {
         start(standby.handOver());
     }
 
@@ -186,7 +149,18 @@ public final class Service implements PipelineControl, AutoCloseable {
 
             @Override
             public void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled) {
-                requireStarted().factory().editable().log().commit(tables, validate, checkCanceled);
+                requireStarted()
+                        .factory()
+                        .editable()
+                        .log()
+                        .commit(
+                                tables,
+                                () -> {
+                                    tables.forEach(table ->
+                                            requireUnlocked(table.descriptor().name()));
+                                    validate.run();
+                                },
+                                checkCanceled);
             }
 
             @Override
@@ -201,7 +175,12 @@ public final class Service implements PipelineControl, AutoCloseable {
 
             @Override
             public Defined define(String text, DdlClient client) {
-                return requireStarted().definitions().run(text, client);
+                return requireStarted().ddl().run(text, client);
+            }
+
+            @Override
+            public Uncommitted restartSequences(String table, String transactionId) {
+                return requireStarted().ddl().restartSequences(table, transactionId);
             }
 
             @Override
@@ -232,6 +211,15 @@ public final class Service implements PipelineControl, AutoCloseable {
         };
     }
 
+    private void requireUnlocked(String table) {
+        if (store.locks(table)) {
+            throw new SqlFailure(
+                    SqlState.SQL_UNAVAILABLE,
+                    "a change of table \"" + table + "\" is not finished",
+                    "Try again; see 'millrace status'.");
+        }
+    }
+
     private Started requireStarted() {
         Started now = started;
         if (now == null || isClosed) {
@@ -246,268 +234,63 @@ public final class Service implements PipelineControl, AutoCloseable {
         return written.get();
     }
 
-    private void start(ProjectPipelineFactory factory) {
-        factory.project().states().recover();
+    private void start(ProjectPipelineFactory factory) throws InterruptedException {
+        Project project = factory.project();
+        PipelineStates states = project.states();
+        SqlFolder.require(project.folder());
+        states.recover();
         written = factory::written;
         factory.policies().lead(access, new RunningSql(factory, supervisors::get));
-        CommitLog.at(factory.project().bootstrapServers())
+        CommitLog.at(project.bootstrapServers())
                 .ifPresent(log -> log.keepEveryChange(
                         topic -> startup.remaining() != null || factory.graph().isRead(topic)));
         if (waitsForApply) {
             factory.changes().waitForApply();
         }
-        ProjectWatcher files = new ProjectWatcher(
-                factory.project(),
-                elsewhere,
-                factory.plans(),
-                change -> Audit.record(AuditEntry.ofFile(change.file(), change.content())));
-        List<ProjectWatcher.Change> all = files.first();
-        factory.project().states().pipelines().stream()
-                .filter(name -> !elsewhere.has(name))
-                .forEach(factory.droppedState()::record);
-        factory.alertWith(alerts, elsewhere::has);
-        factory.alignReads(supervisors::get, elsewhere);
-        elsewhere.announce(factory.project().states().root());
-        RemoteRebuilds rebuilds = new RemoteRebuilds(
-                factory.project().folder(), elsewhere, new LocalLayers(factory), factory.servedTables()::holdOnly);
-        steps.attempt(HAND_OVER, rebuilds::update);
-        showElsewhere(factory);
-        factory.editable().activate();
-        HostedPipelines jobs = new HostedPipelines(factory, supervisors);
-        steps.attempt(FOLLOW_JOBS, () -> elsewhere.link(jobs));
-        PipelineStates states = factory.project().states();
-        RemovedStates removed =
-                new RemovedStates(states, factory.changeContext().transitions());
-        StateExpiry expiry = new StateExpiry(states, removed, removedStateRetention, notices);
+
+        KafkaCatalogLog log = new KafkaCatalogLog(
+                project.bootstrapServers(), project.ownsLog(), states.root().resolveSibling(""));
+        FolderCopy.Shared shared = settings.isShared()
+                ? new FolderCopy.Shared(Protection.fileBeside(states.root()), settings.users())
+                : null;
+        ProjectLoop control = new ProjectLoop(
+                factory, new FolderCopy(project.folder(), log.id(), shared), supervisors, elsewhere, notices);
+        loop = control;
+        if (isClosed) {
+            control.close();
+            return;
+        }
+        control.recover(log, settings.keptFiles());
+        List<ProjectWatcher.Change> all = control.load(alerts);
+
+        StateExpiry expiry = new StateExpiry(
+                states,
+                new RemovedStates(states, factory.changeContext().transitions()),
+                removedStateRetention,
+                notices);
         started = new Started(
                 factory,
-                new DefinitionFiles(
+                new DdlRunner(
                         factory,
-                        () -> isClosed ? null : Objects.requireNonNullElseGet(lastCatalog, factory.plans()::catalog),
+                        control,
                         new DdlPipelines(factory, supervisors::get, this),
-                        new ClientConnections(factory.project().variables().getOrDefault("BROKER", ""), ddlServers)),
-                expiry,
+                        new ClientConnections(project.variables().getOrDefault("BROKER", ""), ddlServers)),
                 new ProjectChanges(
                         factory, elsewhere, expiry, (name, given) -> order(name, its -> changing(its, given))));
-        all.forEach(change -> save(change.pipeline(), factory, ""));
+        control.start(all, expiry, this::statuses);
         startup.waitsFor(supervisors.keySet(), name -> isStarting(name) && !factory.servesTablesOf(name));
         checks = new ProjectChecks(factory, this::statuses, elsewhere);
-        schemas = new SchemaFollower(
-                factory.project().folder(), factory.plans().runtime(), text -> notices.say(null, text));
-        takeUp(factory.plans().catalog());
-        Threads.startDaemon("sql-files", liveness.vital(() -> follow(files, factory, rebuilds, jobs)));
     }
 
-    private void follow(
-            ProjectWatcher files, ProjectPipelineFactory factory, RemoteRebuilds rebuilds, HostedPipelines jobs) {
-        while (!isClosed) {
-            long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS);
-            try {
-                while (newDecisions.tryAcquire(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                    followDecisions(files, factory);
-                }
-            } catch (InterruptedException e) {
-                return;
-            }
-            followDecisions(files, factory);
-            look(files, factory, rebuilds, jobs);
-            unanswered.forEach(decision -> decision.answer().complete(null));
-            unanswered.clear();
-        }
-    }
-
-    private void followDecisions(ProjectWatcher files, ProjectPipelineFactory factory) {
-        steps.attempt("plan the readers of a changed table", () -> {
-            for (Decision decision = decided.peek(); decision != null; decision = decided.peek()) {
-                unanswered.add(decision);
-                replanReaders(decision.pipeline(), factory);
-                if (!files.reconsiderLayers()) {
-                    decision.answer().complete(null);
-                }
-                decided.remove();
-            }
-        });
-    }
-
-    private void look(
-            ProjectWatcher files, ProjectPipelineFactory factory, RemoteRebuilds rebuilds, HostedPipelines jobs) {
-        List<Runnable> acknowledgements = new ArrayList<>();
-        boolean knowsDeployments = steps.attempt(
-                "read the deployments to clusters", () -> acknowledgements.add(elsewhere.acknowledgement()));
-        boolean knowsFiles = steps.attempt("read the project's files", () -> {
-            for (ProjectWatcher.Change change : files.look()) {
-                unapplied.remove(change.pipeline().name());
-                unapplied.put(change.pipeline().name(), change);
-            }
-        });
-        knowsDeployments &= steps.attempt(FOLLOW_JOBS, () -> {
-            elsewhere.link(jobs);
-            showElsewhere(factory);
-        });
-        Set<String> staying = jobs.stopLeaving();
-        unapplied
-                .values()
-                .removeIf(change -> !staying.contains(change.pipeline().name())
-                        && steps.attempt(
-                                "apply the change of " + change.pipeline().name(),
-                                () -> apply(change, files, factory)));
-        if (knowsDeployments && knowsFiles && unapplied.isEmpty()) {
-            steps.attempt(HAND_OVER, () -> {
-                rebuilds.update();
-                acknowledgements.forEach(Runnable::run);
-            });
-            steps.attempt("update the row policies", factory.policies()::confirm);
-            steps.attempt("look for expired state", () -> Objects.requireNonNull(started)
-                    .expiry()
-                    .look(
-                            name -> factory.isRemoved(name) && !elsewhere.has(name),
-                            this::statuses,
-                            System.currentTimeMillis(),
-                            System.nanoTime()));
-        }
-        steps.attempt(
-                "report progress",
-                () -> catchUp.look(
-                        () -> CatchUpReport.Loading.of(statuses()), TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
-        steps.attempt("update the editable tables", factory.editable()::update);
-        takeUp(factory.plans().catalog());
-        Map<String, String> notes = files.notes();
-        notes.forEach((pipeline, note) -> {
-            if (!note.equals(layoutNotes.get(pipeline))) {
-                notices.say(pipeline, note);
-            }
-        });
-        layoutNotes = notes;
-    }
-
-    private void apply(ProjectWatcher.Change change, ProjectWatcher files, ProjectPipelineFactory factory) {
-        Pipeline pipeline = change.pipeline();
-        if (change.isGone()) {
-            remove(pipeline, files, factory);
-        } else {
-            boolean isKnown = supervisors.containsKey(pipeline.name());
-            String what = isKnown
-                    ? " has changed: the new version runs."
-                    : wereHosted.remove(pipeline.name()) ? " is back from its cluster." : " is new: it runs.";
-            save(pipeline, factory, change.isInOtherFile() ? "" : title(pipeline) + what);
-        }
-        ending.remove(pipeline.name());
-    }
-
-    private void replanReaders(String writer, ProjectPipelineFactory factory) {
-        ProjectPlans plans = factory.plans();
-        plans.refresh();
-        Set<String> changed = new HashSet<>(plans.maintainedBy(writer));
-        for (Pipeline pipeline : plans.catalog().pipelines()) {
-            if (supervisors.containsKey(pipeline.name())
-                    && !Collections.disjoint(plans.readByName(pipeline.name()), changed)) {
-                changed.addAll(plans.maintainedBy(pipeline.name()));
-                save(pipeline, factory, "");
-            }
-        }
-    }
-
-    /** The file, where the pipeline has its name. */
-    private static String title(Pipeline pipeline) {
-        String path = pipeline.file().path();
-        return ProjectFiles.pipelineName(path).equals(pipeline.name()) ? path : pipeline.name() + " in " + path;
-    }
-
-    private void takeUp(ProjectCatalog catalog) {
-        if (catalog.equals(lastCatalog)) {
-            return;
-        }
-        lastCatalog = catalog;
-        Objects.requireNonNull(schemas).follow(catalog);
-        List<String> paths = catalog.notRun().stream().map(ProjectFile::path).toList();
-        List<String> added =
-                paths.stream().filter(path -> !notRun.contains(path)).toList();
-        notRun = Set.copyOf(paths);
-        if (!added.isEmpty()) {
-            notices.say(
-                    null,
-                    "The INSERT and CREATE TABLE AS statements, alerts, and views with a connector or topic in "
-                            + String.join(", ", added)
-                            + " do not run, because they are in a subfolder."
-                            + " To run them, add it to 'run-folders' in millrace.yaml.");
-        }
-    }
-
-    /** Their tables are served here, and nobody else may write them. */
-    private void showElsewhere(ProjectPipelineFactory factory) {
-        Map<String, List<PlannedTable>> now = elsewhere.tables();
-        if (now.equals(shownElsewhere)) {
-            return;
-        }
-        // The tables of a hosted pipeline that returns stay as they are, for it to continue.
-        shownElsewhere.keySet().stream()
-                .filter(name -> !now.containsKey(name)
-                        && !(wereHosted.contains(name)
-                                && factory.plans().catalog().pipeline(name).isPresent()))
-                .forEach(factory::forget);
-        now.forEach(factory::showElsewhere);
-        shownElsewhere = now;
-        wereHosted.addAll(elsewhere.hosted().keySet());
-    }
-
-    private void remove(Pipeline pipeline, ProjectWatcher files, ProjectPipelineFactory factory) {
-        String name = pipeline.name();
-        Supervisor gone = supervisors.remove(name);
-        if (gone != null) {
-            ending.add(name);
-            gone.close();
-        } else if (!ending.contains(name)) {
-            return;
-        }
-        if (!factory.plans().hosted().containsKey(name)) {
-            factory.forget(name);
-        }
-        if (factory.plans().isRemote(pipeline)) {
-            // Its state stays: the job may fail to start. 'millrace deploy --to here' replaces or deletes it.
-            shownElsewhere = Map.of();
-            showElsewhere(factory);
-            notices.say(name, name + " runs on a cluster from now on, and has ended here.");
-            return;
-        }
-        factory.end(name);
-        String path = pipeline.file().path();
-        if (!files.exists(pipeline.file())) {
-            notices.say(name, path + " was removed: " + name + " has ended.");
-        } else if (!pipeline.statements().isEmpty()) {
-            notices.say(name, name + " is no longer in " + path + ", and has ended.");
-        }
-    }
-
-    private void save(Pipeline pipeline, ProjectPipelineFactory factory, String notice) {
-        if (pipeline.isOptional() && !supervisors.containsKey(pipeline.name()) && !canStart(pipeline, factory)) {
-            return;
-        }
-        synchronized (this) {
-            if (!isClosed) {
-                supervisors
-                        .computeIfAbsent(pipeline.name(), added -> new Supervisor(added, factory, notices))
-                        .save(pipeline.file()::source, notice);
-            }
-        }
-    }
-
-    /** A subfolder may hold SQL for other systems, which must not make a project unhealthy. What has run once is ours. */
-    private boolean canStart(Pipeline pipeline, ProjectPipelineFactory factory) {
-        try {
-            return factory.project().states().folderOf(pipeline.name()).isPresent()
-                    || factory.plans().plan(pipeline.name()) != null;
-        } catch (MillraceException e) {
-            Problem problem = Failures.problem(pipeline.name(), e, System.currentTimeMillis(), null);
-            notices.say(
-                    pipeline.name(),
-                    SupervisorText.of(pipeline.name(), problem) + "\n" + title(pipeline) + " does not run.");
-            return false;
-        }
+    private CompletableFuture<Void> changing(
+            Supervisor supervisor, Function<Supervisor, CompletableFuture<Void>> order) {
+        return Objects.requireNonNull(loop).changing(supervisor, order);
     }
 
     /** The project's SQL as it was last handed to the pipelines; null before the start. */
     public @Nullable ProjectCatalog catalog() {
-        return lastCatalog;
+        ProjectLoop control = loop;
+        return control == null ? null : control.catalog();
     }
 
     /** What {@code millrace verify} compares; null while the project starts. */
@@ -604,19 +387,9 @@ public final class Service implements PipelineControl, AutoCloseable {
     @Override
     public @Nullable String problem() {
         Started now = started;
-        String ofStep = steps.problem();
+        ProjectLoop control = loop;
+        String ofStep = control == null ? null : control.problem();
         return ofStep != null || now == null ? ofStep : now.factory().editable().problem();
-    }
-
-    /** Gives an order after which another version may run. It is complete when the readers know, so that a status then shows its effect. */
-    private CompletableFuture<Void> changing(
-            Supervisor supervisor, Function<Supervisor, CompletableFuture<Void>> order) {
-        return order.apply(supervisor).thenCompose(done -> {
-            Decision decision = new Decision(supervisor.name(), new CompletableFuture<>());
-            decided.add(decision);
-            newDecisions.release();
-            return isClosed ? CompletableFuture.completedFuture(null) : decision.answer();
-        });
     }
 
     /** Waits for an order, for some seconds at most; null if there is no such pipeline. */
@@ -641,26 +414,15 @@ public final class Service implements PipelineControl, AutoCloseable {
     /** Ends all pipelines, side by side; within some seconds. Safe to call twice. */
     @Override
     public void close() {
-        liveness.close();
-        Optional.ofNullable(schemas).ifPresent(SchemaFollower::close);
-        List<Supervisor> ending;
-        synchronized (this) {
-            isClosed = true;
-            ending = new ArrayList<>(supervisors.values());
-        }
-        decided.forEach(decision -> decision.answer().complete(null));
-        ending.forEach(Supervisor::end);
-        ending.forEach(Supervisor::close);
-        Started now = started;
-        if (now != null) {
-            now.factory().editable().close();
-        }
+        isClosed = true;
+        Optional.ofNullable(loop).ifPresent(ProjectLoop::close);
+        store.close();
         elsewhere.close();
     }
 
     /** Whether some pipeline is starting and has no graph yet. */
     public boolean isPlanning() {
-        return lastCatalog == null
+        return catalog() == null
                 || unsortedStatuses()
                         .anyMatch(status -> status.state() == PipelineStatus.State.STARTING
                                 && status.nodes().isEmpty());
@@ -668,7 +430,7 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     /** Whether every pipeline runs its newest SQL, or has finished. */
     public boolean areAllPipelinesRunning() {
-        return lastCatalog != null
+        return catalog() != null
                 && !isClosed
                 && statuses().stream()
                         .allMatch(status -> status.problem() == null

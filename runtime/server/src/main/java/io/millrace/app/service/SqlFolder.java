@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -151,6 +153,23 @@ final class SqlFolder {
         } catch (IOException e) {
             return List.of();
         }
+    }
+
+    /** Reads files that the server itself has written, without waiting for them to settle. */
+    List<Change> readNow(Collection<String> paths) {
+        nextSearchNanos = System.nanoTime();
+        List<Change> changes = new ArrayList<>();
+        for (String path : new TreeSet<>(paths)) {
+            Path file = folder.resolve(path);
+            Known known = files.computeIfAbsent(file, added -> new Known());
+            known.stamp = null;
+            known.see(read(file, known));
+            if (known.hasChanged()) {
+                known.told = known.seen;
+                changes.add(new Change(file, known.told));
+            }
+        }
+        return changes;
     }
 
     Path functions() {

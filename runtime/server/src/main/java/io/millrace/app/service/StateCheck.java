@@ -14,6 +14,8 @@ import io.millrace.engine.recovery.StoredProgress.LastEpoch;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.server.catalog.CatalogStore;
+import io.millrace.server.catalog.PipelineOrders.Flag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -63,12 +65,12 @@ final class StateCheck {
     /** By pipeline: the script whose markers could not be read. */
     private final Map<String, PlannedScript> unchecked = new ConcurrentHashMap<>();
 
-    /** Pipelines whose next start resumes from old state, as the user has chosen. */
-    private final Set<String> kept = ConcurrentHashMap.newKeySet();
+    private final CatalogStore catalog;
 
     private record Doubt(boolean canKeepState, MillraceException reason) {}
 
-    StateCheck(PipelineRuntime runtime, Project project) {
+    StateCheck(PipelineRuntime runtime, Project project, CatalogStore catalog) {
+        this.catalog = catalog;
         this.runtime = runtime;
         this.project = project;
         this.markerReader = new MarkerReader(project.bootstrapServers());
@@ -88,6 +90,27 @@ final class StateCheck {
             LOG.debug("The markers of {} are read when it starts.", name, e);
             return null;
         }
+    }
+
+    /** What {@link #examine} would say, without recording anything. */
+    @Nullable
+    MillraceException predict(String name, PlannedScript script) {
+        try {
+            Doubt doubt = applies(script)
+                    ? doubt(
+                            name,
+                            DeliveredEpochs.of(markerReader.of(name), name, sinks(script)),
+                            project.states().knownLineages(name),
+                            states(name))
+                    : null;
+            return doubt != null && isNative(script) ? doubt.reason() : null;
+        } catch (IOException e) {
+            throw failure(name, e);
+        }
+    }
+
+    private boolean isNative(PlannedScript script) {
+        return runtime.coverage(script).stream().allMatch(NodeCoverage::isNative);
     }
 
     /** Fails if the pipeline has to wait. */
@@ -114,7 +137,7 @@ final class StateCheck {
 
     /** Notes the state that a pipeline has started with. */
     void started(String name, PlannedScript script) {
-        kept.remove(name);
+        catalog.set(name, Flag.KEEPS_OLD_STATE, false);
         try {
             KnownLineages known = project.states().knownLineages(name);
             Set<String> lineages = new TreeSet<>(known == null ? Set.of() : known.lineages());
@@ -154,7 +177,7 @@ final class StateCheck {
             project.states().delete(name);
             dropped(name);
         } else if (doubt != null && doubt.canKeepState()) {
-            kept.add(name);
+            catalog.set(name, Flag.KEEPS_OLD_STATE, true);
         }
         return doubt != null && choice != OnChange.REBUILD;
     }
@@ -199,7 +222,7 @@ final class StateCheck {
             KnownLineages known = project.states().knownLineages(name);
             Map<Path, LastEpoch> states = states(name);
             Doubt doubt = doubt(name, delivered, known, states);
-            boolean waits = doubt != null && runtime.coverage(script).stream().allMatch(NodeCoverage::isNative);
+            boolean waits = doubt != null && isNative(script);
             unchecked.remove(name);
             if (doubt != null && waits) {
                 doubts.put(name, doubt);
@@ -240,7 +263,7 @@ final class StateCheck {
                 return missing(name, sink.getKey(), isGone);
             } else if (own != null
                     && isBehind
-                    && !kept.contains(name)
+                    && !catalog.has(name, Flag.KEEPS_OLD_STATE)
                     && !isPowerFailure(own.getKey(), own.getValue(), markers, known)) {
                 old = old(name, sink.getKey(), own.getValue().epoch(), last.epoch());
             }

@@ -30,8 +30,8 @@ final class StoredRowsCheck {
 
     private StoredRowsCheck() {}
 
-    /** Why the rows do not fit; empty if they do. The topic of an empty table is deleted if its history does not fit. */
-    static Optional<String> mismatch(String bootstrapServers, TableDescriptor table) {
+    /** Why the rows do not fit; empty if they do. See {@link DefinitionCheck#requireFit}. */
+    static Optional<String> mismatch(String bootstrapServers, TableDescriptor table, boolean clearsHistory) {
         KafkaClients clients = KafkaClients.of(bootstrapServers, "millrace-edits");
         try (Topics topics = new Topics(clients, TIMEOUT)) {
             if (!topics.list().contains(table.topic())) {
@@ -44,7 +44,9 @@ final class StoredRowsCheck {
             Map<ByteBuffer, Optional<String>> liveRows = new HashMap<>();
             Optional<String> ofHistory = scan(clients, table, liveRows);
             if (ofHistory.isPresent() && liveRows.isEmpty()) {
-                topics.delete(table.topic());
+                if (clearsHistory) {
+                    topics.delete(table.topic());
+                }
                 return Optional.empty();
             }
             return liveRows.values().stream()

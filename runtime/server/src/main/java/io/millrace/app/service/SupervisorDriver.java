@@ -49,7 +49,7 @@ final class SupervisorDriver {
         this.factory = factory;
         this.notices = notices;
         this.host = host;
-        this.state = SupervisorState.initial(name);
+        this.state = SupervisorState.initial(name, factory.isStopped(name));
         this.view = new SupervisorView(state, false, null, null, null);
     }
 
@@ -71,6 +71,10 @@ final class SupervisorDriver {
         var facts = new SupervisorMachine.Facts(
                 host.wallMillis(), host.monotonicMillis(), main != null && main.isShown(), host.hasOrders());
         SupervisorMachine.Step step = SupervisorMachine.step(state, event, facts);
+        boolean isStopped = step.state().phase() == PipelineStatus.State.STOPPED;
+        if (isStopped != (state.phase() == PipelineStatus.State.STOPPED)) {
+            factory.setStopped(name, isStopped);
+        }
         for (Effect effect : step.effects()) {
             try {
                 perform(effect);

@@ -208,6 +208,7 @@ final class SupervisorMachine {
 
     private void planned(@Nullable PlannedScript planned, SupervisorAction.Plan plan) {
         boolean isSame = planned != null && to.script != null && planned.runsLike(to.script);
+        boolean isFirst = to.script == null && to.fileProblem == null;
         String notice = plan.notice();
         to.script = planned;
         to.isPipeline = planned != null;
@@ -222,7 +223,10 @@ final class SupervisorMachine {
         if (plan.isReset()) {
             reset(notice);
         } else if (to.phase == State.STOPPED) {
-            to.say((notice.isEmpty() ? name + " has a new version." : notice) + " It stays stopped.");
+            to.say((isFirst
+                            ? name + " was stopped by a command."
+                            : notice.isEmpty() ? name + " has a new version." : notice)
+                    + " It stays stopped.");
         } else if (isSame && (to.isOpen || to.phase == State.FINISHED)) {
             if (to.next != null && to.next.problem() != null) {
                 to.next = to.next.withoutFailures(to.facts);

@@ -41,10 +41,10 @@ record SupervisorState(
         Retries retries,
         SupervisorAction.@Nullable Call pending) {
 
-    static SupervisorState initial(String name) {
+    static SupervisorState initial(String name, boolean isStopped) {
         return new SupervisorState(
                 name,
-                State.STARTING,
+                isStopped ? State.STOPPED : State.STARTING,
                 null,
                 null,
                 null,

@@ -3,6 +3,7 @@ package io.millrace.app.service;
 import io.millrace.app.edit.StoredRows;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.app.rules.TableCompiler;
+import io.millrace.connect.kafka.CopiedTopic;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.postgres.syntax.ColumnDefinition;
@@ -10,6 +11,7 @@ import io.millrace.planner.postgres.syntax.TableDefinition;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.catalog.Step;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.edit.TableRules;
@@ -21,8 +23,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the definition of an editable table together with its rows. The rows are prepared first, in a way that the old definition does not
- * notice, and then the file is replaced. So after a crash the table has its old form or its new one.
+ * Changes the definition of an editable table together with its rows. A copy of the rows is kept until the transaction ends, for a
+ * rollback or a crash. Then they are converted, and the file is replaced.
  *
  * <p>If the new values only add fields, they are written into the table's topic, and its readers continue. Otherwise they are staged, and
  * replace that topic when the new definition is opened.
@@ -41,26 +43,23 @@ final class TableAlteration {
     }
 
     /**
-     * Returns what undoes it, as long as nobody writes the table.
+     * The client must have locked the table.
      *
      * @param altered knows where the values of its columns come from
      * @param next the project with the new definition
      */
-    FileChanges.Step apply(TableDefinition altered, ProjectSchema next, Definition table, ProjectEdits.DdlClient client)
+    void apply(TableDefinition altered, ProjectSchema next, Definition table, ProjectEdits.DdlClient client)
             throws IOException {
-        ProjectSchema before = ProjectSchema.of(factory.plans().catalog());
+
         ProjectFile file = next.catalog().fileOf(table);
-        ProjectFile oldFile = before.catalog().files().stream()
-                .filter(each -> each.path().equals(file.path()))
-                .findFirst()
-                .orElseThrow();
+
         TableRules rules = tables.rulesOf(next, table);
         String name = rules.descriptor().name();
         tables.requireInEffect(name);
         TableRules old = tables.writer(name).rules();
         List<RowExpression> sources = sources(altered, next, old.descriptor(), rules.descriptor());
         tables.sequences().define(next, true);
-        StoredRows former = install(
+        install(
                 file,
                 rules.descriptor(),
                 stored -> stored.converted(
@@ -73,11 +72,6 @@ final class TableAlteration {
                                     .toArray();
                         },
                         client.environment()));
-        return () -> {
-            files.requireUnchanged(file);
-            var unused = install(oldFile, old.descriptor(), stored -> former);
-            tables.sequences().forgetRemoved(next, before);
-        };
     }
 
     private static List<RowExpression> sources(
@@ -96,8 +90,7 @@ final class TableAlteration {
         return sources;
     }
 
-    /** Returns the rows as they were. */
-    private StoredRows install(ProjectFile file, TableDescriptor table, UnaryOperator<StoredRows> convert)
+    private void install(ProjectFile file, TableDescriptor table, UnaryOperator<StoredRows> convert)
             throws IOException {
         TableWriter writer = tables.writer(table.name());
         TableDescriptor old = writer.descriptor();
@@ -106,8 +99,13 @@ final class TableAlteration {
             StoredRows stored = StoredRows.read(clients, table.topic());
             StoredRows wanted = convert.apply(stored);
             if (old.equals(table) || (stored.agreesWith(wanted, old) && StoredRowsCheck.historyFits(clients, table))) {
-                tables.log().rewrite(writer, stored.changesTo(wanted));
+                List<ProjectEdits.Change> changes = stored.changesTo(wanted);
+                if (!changes.isEmpty()) {
+                    keepForRollback(old, stored);
+                }
+                tables.log().rewrite(writer, changes);
             } else {
+                keepForRollback(old, stored);
                 new TableCopy(clients.bootstrapServers())
                         .stage(table.topic(), EditableTables.versionOf(table), wanted.byKey());
             }
@@ -115,15 +113,20 @@ final class TableAlteration {
             files.write(file);
             tables.requireInEffect(table.name());
             var unused = writer.present();
-            return stored;
-        } catch (IOException | RuntimeException e) {
-            if (!files.isSaved(file)) { // a later edit to the same definition must not find staged rows
-                new TableCopy(clients.bootstrapServers()).finish(List.of(table.topic()), EditableTables.versionOf(old));
-            }
-            throw e;
         } finally {
             tables.expect(table, false);
             writer.thaw();
         }
+    }
+
+    private void keepForRollback(TableDescriptor table, StoredRows rows) {
+        String copy = TableCopy.newUndoTopic(table.topic());
+        files.atEnd(new Step.DeleteTopic(copy));
+        new TableCopy(clients.bootstrapServers()).write(table.topic(), copy, rows.byKey());
+        files.onRollback(new Step.RestoreRows(
+                table.name(),
+                copy,
+                EditableTables.versionOf(table),
+                CopiedTopic.idOf(clients, table.topic()).toString()));
     }
 }

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -79,7 +80,26 @@ final class TableCopy {
 
     /** The same with other rows, by key, for an editable table. */
     void stage(String topic, String version, Map<String, byte[]> rows) {
-        String staged = staging(version, topic);
+        write(topic, staging(version, topic), rows);
+    }
+
+    /** The same with the rows of another topic. */
+    void stageFrom(String copy, String topic, String version) {
+        toNewTopic(copy, staging(version, topic));
+    }
+
+    void discardStaged(String topic) {
+        finish(List.of(topic), "");
+    }
+
+    /** A new name for a copy of a table's rows. It has the rights of the table's topic. */
+    static String newUndoTopic(String topic) {
+        return InternalTopics.VERSION_PREFIX + "undo-"
+                + ServedFormat.shortId(UUID.randomUUID().toString()) + "." + topic;
+    }
+
+    /** Fills a new topic that has the settings of another. */
+    void write(String topic, String staged, Map<String, byte[]> rows) {
         var unused = recreate(topic, staged);
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         try (Producer<byte[], byte[]> producer = producer()) {

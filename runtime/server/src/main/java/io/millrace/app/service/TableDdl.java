@@ -2,7 +2,6 @@ package io.millrace.app.service;
 
 import static java.util.Objects.requireNonNull;
 
-import io.millrace.app.edit.StoredSequences;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectCatalog;
@@ -44,7 +43,7 @@ final class TableDdl {
     private final ProjectEdits.DdlClient client;
     private final ProjectSchema project;
     private final IndexDdl indexes;
-    private final StoredSequences sequences;
+
     private final List<String> warnings = new ArrayList<>();
 
     TableDdl(
@@ -58,7 +57,6 @@ final class TableDdl {
         this.client = client;
         this.indexes = new IndexDdl(factory, files, client);
         this.project = ProjectSchema.of(factory.plans().catalog());
-        this.sequences = factory.editable().sequences();
     }
 
     /** @param text the statement, without comments */
@@ -103,7 +101,7 @@ final class TableDdl {
                     .filter(each -> exists(each, drop.isConditional()))
                     .toList());
         }
-        return new ProjectEdits.Defined(name, warnings, null);
+        return new ProjectEdits.Defined(name, warnings);
     }
 
     private void warn(Notice notice) {
@@ -167,13 +165,13 @@ final class TableDdl {
         }
         definitions.requireReadersFit(next, now, client);
         ProjectSchema schema = ProjectSchema.of(next);
-        files.onRollback(client, new TableAlteration(factory, files).apply(altered, schema, now, client));
+        new TableAlteration(factory, files).apply(altered, schema, now, client);
         indexes.followColumns(name, columns);
         for (ColumnDefinition column : altered.columns()) {
             column.sequence()
                     .filter(SequenceOptions::restarts)
-                    .ifPresent(options -> client.onRollback(sequences.restart(
-                            schema.sequenceOf(name, requireNonNull(options.name())), options.start())));
+                    .ifPresent(options -> files.restartSequences(
+                            Map.of(schema.sequenceOf(name, requireNonNull(options.name())), options.start())));
         }
     }
 
@@ -226,7 +224,7 @@ final class TableDdl {
         if (project.sequences().containsKey(name) || find(project.catalog(), name) != null) {
             skip(create.isConditional(), SqlState.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
         } else {
-            files.write(files.file(files.freePath(name), textOf(name, create.options())), client);
+            files.write(files.file(files.freePath(name), textOf(name, create.options())));
         }
     }
 
@@ -252,11 +250,10 @@ final class TableDdl {
                             : files.appended(
                                     old.file(),
                                     "alter sequence " + Clause.path(name) + " "
-                                            + alter.options().sql()),
-                    client);
+                                            + alter.options().sql()));
         }
         if (alter.options().restarts()) {
-            client.onRollback(sequences.restart(name, options.start()));
+            files.restartSequences(Map.of(name, options.start()));
         }
     }
 
@@ -271,16 +268,33 @@ final class TableDdl {
     }
 
     private void dropSequences(List<String> names) throws IOException {
+        files.delete(filesOf(names, Set.of()));
+    }
+
+    /**
+     * The further files that go with some sequences.
+     *
+     * @param deleted the files that go anyway
+     */
+    Set<String> filesOfSequences(Predicate<String> isDropped, Set<String> deleted) throws IOException {
+        return filesOf(project.sequences().keySet().stream().filter(isDropped).toList(), deleted);
+    }
+
+    private Set<String> filesOf(List<String> names, Set<String> deleted) throws IOException {
         Set<String> paths = new HashSet<>();
         for (String name : names) {
             ProjectFile file = sequence(name).file();
-            if (!usersOf(name).isEmpty()) {
+            List<String> users = usersOf(name).stream()
+                    .filter(table -> !deleted.contains(project.catalog()
+                            .fileOf(requireNonNull(find(project.catalog(), table)))
+                            .path()))
+                    .toList();
+            if (!users.isEmpty()) {
                 throw new SqlFailure(
                         SqlState.HAS_DEPENDENTS,
-                        "cannot drop sequence \"" + name + "\" because it is used by "
-                                + String.join(", ", usersOf(name)),
+                        "cannot drop sequence \"" + name + "\" because it is used by " + String.join(", ", users),
                         "Drop that default first. CASCADE does not do that.");
-            } else if (!hasOwnFile(name)) {
+            } else if (!hasOwnFile(name) && !deleted.contains(file.path())) {
                 throw new SqlFailure(
                         SqlState.NOT_SUPPORTED,
                         "no client has written " + file.path() + ", which defines \"" + name + "\"",
@@ -289,7 +303,7 @@ final class TableDdl {
             files.requireUnchanged(file);
             paths.add(file.path());
         }
-        files.delete(paths);
+        return paths;
     }
 
     /** The files of the sequences that are dropped with a table. */

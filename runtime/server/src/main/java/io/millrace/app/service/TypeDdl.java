@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Runs a client's {@code CREATE}, {@code ALTER} or {@code DROP} of a type or a domain. */
-record TypeDdl(ProjectCatalog catalog, FileChanges files, ProjectEdits.DdlClient client) {
+record TypeDdl(ProjectCatalog catalog, FileChanges files) {
     ProjectEdits.Defined run(SqlStatement statement) throws IOException {
         SqlStatement resolved = catalog.names().resolve(statement, SearchPath.DEFAULT);
         StatementNames.Mention subject = StatementNames.subject(resolved).orElseThrow();
@@ -25,7 +25,7 @@ record TypeDdl(ProjectCatalog catalog, FileChanges files, ProjectEdits.DdlClient
         Definition existing = catalog.definitions().resolve(subject).orElse(null);
         boolean creates = statement.kind() == StatementKind.CREATE_TYPE;
         if (existing == null && !creates && statement.hasLeading("IF")) {
-            return new ProjectEdits.Defined(name, List.of("type \"" + name + "\" does not exist, skipping"), null);
+            return new ProjectEdits.Defined(name, List.of("type \"" + name + "\" does not exist, skipping"));
         } else if (creates != (existing == null)) {
             throw new SqlFailure(
                     creates ? SqlState.DUPLICATE_OBJECT : SqlState.UNKNOWN_SETTING,
@@ -34,13 +34,13 @@ record TypeDdl(ProjectCatalog catalog, FileChanges files, ProjectEdits.DdlClient
         var unused = TypeStatements.apply(TypeStatements.of(catalog.definitions()), resolved);
         if (existing == null) {
             TableDdl.requireFileName(name);
-            files.write(files.file(files.freePath(name), statement.text() + ";\n"), client);
+            files.write(files.file(files.freePath(name), statement.text() + ";\n"));
         } else if (statement.kind() == StatementKind.ALTER) {
-            files.write(files.appended(catalog.fileOf(existing), statement.text()), client);
+            files.write(files.appended(catalog.fileOf(existing), statement.text()));
         } else {
             drop(existing);
         }
-        return new ProjectEdits.Defined(name, List.of(), null);
+        return new ProjectEdits.Defined(name, List.of());
     }
 
     private void drop(Definition type) throws IOException {
@@ -52,17 +52,13 @@ record TypeDdl(ProjectCatalog catalog, FileChanges files, ProjectEdits.DdlClient
                 .map(other -> other.place().name().text())
                 .toList();
         ProjectFile file = catalog.fileOf(type);
-        StringBuilder rest = new StringBuilder(file.source().text());
-        type.statements().forEach(own -> IntStream.range(
-                        own.position().offset(),
-                        own.endOffset(own.tokens().get(own.tokens().size() - 1)))
-                .forEach(at -> rest.setCharAt(at, ' ')));
+
         if (!users.isEmpty()) {
             throw new SqlFailure(
                     SqlState.HAS_DEPENDENTS,
                     "cannot drop type \"" + name.text() + "\" because it is used by " + String.join(", ", users),
                     "Drop or change those first. CASCADE does not do that.");
-        } else if (!rest.toString().matches("[\\s;]*")) {
+        } else if (!isAlone(type)) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED,
                     file.path() + " holds more than the definition of \"" + name.text() + "\"",
@@ -70,5 +66,15 @@ record TypeDdl(ProjectCatalog catalog, FileChanges files, ProjectEdits.DdlClient
         }
         files.requireUnchanged(file);
         files.delete(Set.of(file.path()));
+    }
+
+    /** Whether its file has only its own statements. */
+    static boolean isAlone(Definition type) {
+        StringBuilder rest = new StringBuilder(type.file().text());
+        type.statements().forEach(own -> IntStream.range(
+                        own.position().offset(),
+                        own.endOffset(own.tokens().get(own.tokens().size() - 1)))
+                .forEach(at -> rest.setCharAt(at, ' ')));
+        return rest.toString().matches("[\\s;]*");
     }
 }

@@ -11,6 +11,8 @@ import io.millrace.engine.delivery.Destination;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.server.catalog.CatalogStore;
+import io.millrace.server.catalog.PipelineOrders;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,15 +32,12 @@ final class VersionChanges {
     private final Predecessors predecessors;
     private final Renames renames;
 
-    /** By pipeline: what the user chose for one version. It is not stored; the version file shows a change that has begun. */
-    private final Map<String, Choice> choices = new ConcurrentHashMap<>();
+    private final CatalogStore catalog;
 
     /** By pipeline: the last comparison, which takes two compilations. */
     private final Map<String, Mapped> mappings = new ConcurrentHashMap<>();
 
     private volatile boolean waitsForApply;
-
-    private record Choice(PlannedScript script, OnChange choice) {}
 
     private record Mapped(PlannedScript old, PlannedScript wanted, StateMapping mapping) {}
 
@@ -79,7 +78,8 @@ final class VersionChanges {
     /** Not yet. */
     record Wait(MillraceException reason) implements Verdict {}
 
-    VersionChanges(VersionChange.Context context, Predecessors predecessors, Renames renames) {
+    VersionChanges(VersionChange.Context context, Predecessors predecessors, Renames renames, CatalogStore catalog) {
+        this.catalog = catalog;
         this.renames = renames;
         this.predecessors = predecessors;
         this.context = context;
@@ -92,12 +92,16 @@ final class VersionChanges {
 
     /** @param choice {@link OnChange#WAIT} only lets an edit through that needs no decision */
     void choose(String pipeline, PlannedScript script, OnChange choice) {
-        choices.put(pipeline, new Choice(script, choice));
+        PipelineOrders.Choice given =
+                new PipelineOrders.Choice(context.project().states().id(script), choice);
+        catalog.changeOrders(pipeline, orders -> orders.withChoice(given));
     }
 
     /** A choice holds for one change; the same SQL may come back later. */
     void forgetChoice(String pipeline, PlannedScript applied) {
-        choices.computeIfPresent(pipeline, (same, given) -> given.script().equals(applied) ? null : given);
+        if (command(pipeline, applied).isPresent()) {
+            catalog.changeOrders(pipeline, orders -> orders.withChoice(null));
+        }
         mappings.computeIfPresent(pipeline, (same, last) -> last.wanted().equals(applied) ? null : last);
     }
 
@@ -109,9 +113,10 @@ final class VersionChanges {
     }
 
     private Optional<OnChange> command(String pipeline, PlannedScript script) {
-        return Optional.ofNullable(choices.get(pipeline))
-                .filter(given -> given.script().equals(script))
-                .map(Choice::choice);
+        return Optional.ofNullable(catalog.image().orders(pipeline).choice())
+                .filter(given ->
+                        given.version().equals(context.project().states().id(script)))
+                .map(PipelineOrders.Choice::onChange);
     }
 
     /** @param maintained the names of the tables that the new version defines by a query */
@@ -161,7 +166,7 @@ final class VersionChanges {
     }
 
     /** What happens when the edit is let through. */
-    Verdict decideOnceApplied(String pipeline, VersionChange change) {
+    private Verdict decideOnceApplied(String pipeline, VersionChange change) {
         Verdict verdict = renames.continuation(pipeline, change, false, false);
         verdict = verdict != null ? verdict : decideForRenamedLayers(pipeline, change);
         verdict = verdict != null ? verdict : decideByState(pipeline, change);

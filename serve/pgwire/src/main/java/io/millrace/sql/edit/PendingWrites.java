@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,8 @@ public final class PendingWrites {
     private final List<RowLocks.Key> locked = new ArrayList<>();
     private final List<AuditEntry> audits = new ArrayList<>();
     private final List<RowLocks.Key> turns = new ArrayList<>();
+    private final List<ProjectEdits.Uncommitted> definitions = new ArrayList<>();
+    private @Nullable String transactionId;
     private long characters;
 
     /** How often the session holds each advisory lock beyond its transaction. */
@@ -323,9 +326,30 @@ public final class PendingWrites {
         }
     }
 
-    /** Has something undone if the transaction rolls back. It must not throw. */
-    public void onRollback(Runnable action) {
-        undo.add(action);
+    /** Identifies this transaction in the catalog. */
+    public String transactionId() {
+        if (transactionId == null) {
+            transactionId = UUID.randomUUID().toString();
+        }
+        return transactionId;
+    }
+
+    /** @param rollBack undoes the change, and must not throw */
+    public void enlist(ProjectEdits.Uncommitted change, Runnable rollBack) {
+        definitions.add(change);
+        undo.add(() -> {
+            if (definitions.remove(change)) {
+                rollBack.run();
+            }
+        });
+    }
+
+    /** Commits the changes of the catalog alone. */
+    public void commitDefinitions() {
+        if (!definitions.isEmpty()) {
+            definitions.get(0).commit();
+            definitions.clear();
+        }
     }
 
     /** The present position, for {@link #rollBackTo}. */
@@ -338,6 +362,9 @@ public final class PendingWrites {
         giveUpTurn();
         while (undo.size() > mark) {
             undo.remove(undo.size() - 1).run();
+        }
+        if (mark == 0) {
+            transactionId = null;
         }
     }
 
@@ -354,9 +381,22 @@ public final class PendingWrites {
                             table.rules(), table.changes().values()))
                     .toList();
             if (!all.isEmpty()) {
-                editor.project().commit(all, validate, checkCanceled);
+                editor.project()
+                        .commit(
+                                all,
+                                () -> {
+                                    validate.run();
+                                    if (!definitions.isEmpty()) {
+                                        definitions.get(0).prepare(all);
+                                    }
+                                },
+                                checkCanceled);
                 tables.values().forEach(table -> table.rules().index().apply(table.owners()));
+                if (!definitions.isEmpty()) {
+                    editor.project().sync();
+                }
             }
+            commitDefinitions();
             undo.clear();
             tables.clear();
             characters = 0;

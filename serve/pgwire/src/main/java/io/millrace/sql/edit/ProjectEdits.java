@@ -34,6 +34,11 @@ public interface ProjectEdits {
         throw new SqlFailure(SqlState.NOT_SUPPORTED, "this server has no sequences");
     }
 
+    /** Restarts the sequences that a table owns. */
+    default Uncommitted restartSequences(String table, String transactionId) {
+        throw new SqlFailure(SqlState.NOT_SUPPORTED, "this server has no sequences");
+    }
+
     default ProjectRelations relations() {
         return ProjectRelations.NONE;
     }
@@ -56,9 +61,25 @@ public interface ProjectEdits {
         return false;
     }
 
-    /** @param undo the statement that removes what was created; null for any other change */
+    /** @param uncommitted null if a rollback has nothing to undo */
     record Defined(
-            String name, List<String> warnings, @Nullable String undo) {}
+            String name, List<String> warnings, @Nullable Uncommitted uncommitted) {
+        public Defined(String name, List<String> warnings) {
+            this(name, warnings, null);
+        }
+    }
+
+    /** A statement's change of the catalog. A crash before {@link #commit} undoes it. */
+    interface Uncommitted {
+        /** Undoes it, and the transaction's later statements. */
+        void rollBack();
+
+        /** Has the transaction's DDL commit if and only if these rows do. Call it as the last validation of their commit. */
+        void prepare(List<TableChanges> rows);
+
+        /** Commits all DDL of the transaction. Its rows must be {@linkplain ProjectEdits#sync durable}. */
+        void commit();
+    }
 
     /** The session that has sent DDL. */
     interface DdlClient {
@@ -88,8 +109,11 @@ public interface ProjectEdits {
         /** Fails unless the session has locked a table, and has no writes to it that are not committed. */
         void requireExclusive(String table);
 
-        /** Has a change undone if the transaction rolls back. */
-        void onRollback(Runnable undo);
+        /** Identifies the open transaction among those of all sessions. */
+        String transactionId();
+
+        /** Whether the client has sent {@code BEGIN}. */
+        boolean isInTransactionBlock();
 
         /** For the defaults of added columns. */
         RowExpression.Environment environment();

@@ -10,9 +10,6 @@ public interface Sequences {
     /** @param isUsed false if the value itself is the next one */
     void set(String name, long value, boolean isUsed);
 
-    /** Restarts those that a table owns, and returns what undoes that. */
-    Runnable restartOwnedBy(String table);
-
     Optional<String> ownedBy(String table, String column);
 
     boolean exists(String name);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code CREATE}, {@code DROP} or {@code ALTER} of a definition. It is in the project's dialect, so the project gets the client's
- * text and not its tokens. Files have no transactions: a change takes effect at once and is undone by a rollback. What deletes or
+ * text and not its tokens. A change takes effect at once, and is undone by a rollback or a crash. What deletes or
  * replaces a file needs autocommit.
  */
 final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
@@ -54,7 +54,6 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
     private final boolean isReversible;
     private final String tag;
     private final String text;
-    private boolean isUndoing;
 
     PreparedDdl(Session session, Writes writes, List<Token> statement, String text) {
         this.session = session;
@@ -112,23 +111,12 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
         }
         defined.warnings().forEach(session::warn);
         editor.audit(tag, defined.name(), null);
-        String undo = defined.undo();
-        if (undo != null) {
-            writes.undoOnRollback(() -> undo(undo, defined.name()));
+        if (defined.uncommitted() != null) {
+            writes.enlist(
+                    defined.uncommitted(),
+                    () -> editor.audit(tag.replace("CREATE", "DROP"), defined.name(), "rollback"));
         }
         return Rows.done(tag);
-    }
-
-    private void undo(String statement, String name) {
-        isUndoing = true;
-        try {
-            editor.project().define(statement, this);
-            editor.audit(tag.replace("CREATE", "DROP"), name, "rollback");
-        } catch (RuntimeException e) {
-            session.warn("The rollback has not removed " + name + ": " + e.getMessage());
-        } finally {
-            isUndoing = false;
-        }
     }
 
     @Override
@@ -138,9 +126,7 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
 
     @Override
     public void checkCanceled() {
-        if (!isUndoing) {
-            session.checkCanceled();
-        }
+        session.checkCanceled();
     }
 
     @Override
@@ -157,7 +143,7 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
 
     @Override
     public SearchPath searchPath() {
-        return isUndoing ? SearchPath.DEFAULT : session.names().path();
+        return session.names().path();
     }
 
     @Override
@@ -201,8 +187,13 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
     }
 
     @Override
-    public void onRollback(Runnable undo) {
-        writes.undoOnRollback(undo);
+    public String transactionId() {
+        return writes.pending().transactionId();
+    }
+
+    @Override
+    public boolean isInTransactionBlock() {
+        return session.transaction().isOpen();
     }
 
     @Override

@@ -98,7 +98,11 @@ final class TableCommands {
                         .run(List.of())
                         .close();
                 if (restarts) {
-                    writes.undoOnRollback(writes.editor().project().sequences().restartOwnedBy(table));
+                    writes.enlist(
+                            writes.editor()
+                                    .project()
+                                    .restartSequences(table, writes.pending().transactionId()),
+                            () -> {});
                 }
                 for (String other : cascades ? referencing(table) : List.<String>of()) {
                     if (!tables.contains(other)) {

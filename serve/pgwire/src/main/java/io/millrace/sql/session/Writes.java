@@ -172,16 +172,18 @@ final class Writes {
         keepsDefinitions = true;
     }
 
-    /** Has a change that took effect at once undone if the transaction rolls back. */
-    void undoOnRollback(Runnable undo) {
-        if (!keepsDefinitions || session.transaction().isOpen()) {
-            pending.onRollback(() -> {
-                try {
-                    undo.run();
-                } catch (RuntimeException e) {
-                    session.warn("The rollback has not undone a change of a definition or sequence: " + e.getMessage());
-                }
-            });
+    /** Has a change that took effect at once end with the transaction. */
+    void enlist(ProjectEdits.Uncommitted change, Runnable afterRollback) {
+        pending.enlist(change, () -> {
+            try {
+                change.rollBack();
+                afterRollback.run();
+            } catch (RuntimeException e) {
+                session.warn("The rollback has not yet undone a change of a definition or sequence: " + e.getMessage());
+            }
+        });
+        if (keepsDefinitions && !session.transaction().isOpen()) {
+            pending.commitDefinitions();
         }
     }
 

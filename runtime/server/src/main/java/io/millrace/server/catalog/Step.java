@@ -1,0 +1,74 @@
+package io.millrace.server.catalog;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.millrace.app.edit.StoredSequences;
+import io.millrace.app.rules.Protection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A part of a change. It is recorded before it runs, and runs again after a crash, so it must be idempotent. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+    @JsonSubTypes.Type(value = Step.WriteFiles.class, name = "write-files"),
+    @JsonSubTypes.Type(value = Step.DeleteTable.class, name = "delete-table"),
+    @JsonSubTypes.Type(value = Step.RestoreRows.class, name = "restore-rows"),
+    @JsonSubTypes.Type(value = Step.DeleteTopic.class, name = "delete-topic"),
+    @JsonSubTypes.Type(value = Step.SetSequence.class, name = "set-sequence"),
+    @JsonSubTypes.Type(value = Step.SetProtection.class, name = "set-protection"),
+    @JsonSubTypes.Type(value = Step.DropPolicy.class, name = "drop-policy")
+})
+public sealed interface Step {
+    /** Whether rows that are written to a table before this step would be lost. */
+    default boolean overwrites(String name) {
+        return false;
+    }
+
+    /** A file's text before and after a change; null if it does not exist. The path is relative to the project's folder. */
+    record FileEdit(
+            String path, @Nullable String before, @Nullable String after) {}
+
+    record WriteFiles(List<FileEdit> edits) implements Step {
+        public WriteFiles inverse() {
+            return new WriteFiles(edits.stream()
+                    .map(edit -> new FileEdit(edit.path(), edit.after(), edit.before()))
+                    .toList());
+        }
+    }
+
+    /**
+     * Deletes the rows of a table that the files no longer define.
+     *
+     * @param pipeline whose state is deleted too; null for an editable table
+     */
+    record DeleteTable(String table, @Nullable String pipeline) implements Step {
+        @Override
+        public boolean overwrites(String name) {
+            return table.equals(name);
+        }
+    }
+
+    /**
+     * Gives an editable table the rows that it had before {@code ALTER TABLE}.
+     *
+     * @param copy the topic with those rows
+     * @param version names the definition that they fit
+     * @param topicId of the table's topic at that time
+     */
+    record RestoreRows(String table, String copy, String version, String topicId) implements Step {
+        @Override
+        public boolean overwrites(String name) {
+            return table.equals(name);
+        }
+    }
+
+    record DeleteTopic(String topic) implements Step {}
+
+    /** @param position null deletes it */
+    record SetSequence(String name, StoredSequences.@Nullable Position position) implements Step {}
+
+    /** @param protection null ends the table's row-level security */
+    record SetProtection(String table, Protection.@Nullable Table protection) implements Step {}
+
+    record DropPolicy(String table, String policy) implements Step {}
+}

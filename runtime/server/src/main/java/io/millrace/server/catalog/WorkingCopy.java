@@ -1,0 +1,25 @@
+package io.millrace.server.catalog;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One machine's copy of a project's files. Writes are durable; a null text stands for a missing file. Failures are {@code MillraceException}s. */
+public interface WorkingCopy {
+    @Nullable
+    String read(String path);
+
+    void write(String path, @Nullable String text);
+
+    /** Keeps a version of a file where it is not part of the project, and returns that place. */
+    String setAside(String path, String text);
+
+    /** The revision up to which this copy has received all changes; 0 for a new copy. */
+    long revision();
+
+    void setRevision(long revision);
+
+    /** The server's own files that another machine would need, by name. */
+    Map<String, String> documents();
+
+    void restoreDocument(String name, String text);
+}
