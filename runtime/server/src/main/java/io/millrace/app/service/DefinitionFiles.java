@@ -281,13 +281,18 @@ final class DefinitionFiles {
             requireNoForeignRows(next, created);
         }
         client.checkCanceled();
-        if (replaced == null) {
-            notices.addAll(add(file, next, created, client));
-        } else {
-            if (isChanged) {
-                files.commit(List.of(file), List.of());
+        Runnable endTurn = factory.redefinitions().begin(client.redefining(), next, created);
+        try {
+            if (replaced == null) {
+                notices.addAll(add(file, next, created, client));
+            } else {
+                if (isChanged || factory.redefinitions().hasPostponed()) {
+                    files.commit(List.of(file), List.of());
+                }
+                notices.addAll(awaitReadable(next, created, readers, client));
             }
-            notices.addAll(awaitReadable(next, created, readers, client));
+        } finally {
+            endTurn.run();
         }
         return new ProjectEdits.Defined(ddl.name(), notices);
     }
@@ -428,7 +433,9 @@ final class DefinitionFiles {
                     .ifPresent(own -> warnings.addAll(pipelines.awaitCaughtUp(own, name, client.onChange(), client)));
             // The client's choice is about the table that it has named, and not about the history of others.
             readers.stream()
-                    .filter(reader -> client.redefining().contains(name) && !pipelines.isStopped(reader))
+                    .filter(reader -> client.redefining().contains(name)
+                            && !pipelines.isStopped(reader)
+                            && !factory.redefinitions().isPostponed(reader.name()))
                     .forEach(reader -> warnings.addAll(pipelines.awaitRunning(reader, OnChange.WAIT, client)));
             return warnings;
         });

@@ -295,6 +295,12 @@ final class ProjectLoop implements AutoCloseable {
                 .removeIf(change -> !staying.contains(change.pipeline().name())
                         && steps.attempt(
                                 "apply the change of " + change.pipeline().name(), () -> apply(change)));
+        steps.attempt("update the readers of replaced relations", () -> factory.redefinitions()
+                .release(factory.plans().catalog(), pipeline -> {
+                    if (supervisors.containsKey(pipeline.name())) {
+                        save(pipeline, "");
+                    }
+                }));
         return knowsJobs;
     }
 
@@ -315,7 +321,7 @@ final class ProjectLoop implements AutoCloseable {
         Pipeline pipeline = change.pipeline();
         if (change.isGone()) {
             remove(pipeline);
-        } else {
+        } else if (!isPostponed(change)) {
             boolean isKnown = supervisors.containsKey(pipeline.name());
             String what = isKnown
                     ? " has changed: the new version runs."
@@ -323,6 +329,13 @@ final class ProjectLoop implements AutoCloseable {
             save(pipeline, change.isInOtherFile() ? "" : title(pipeline) + what);
         }
         ending.remove(pipeline.name());
+    }
+
+    private boolean isPostponed(ProjectWatcher.Change change) {
+        String name = change.pipeline().name();
+        return change.isInOtherFile()
+                && supervisors.containsKey(name)
+                && factory.redefinitions().postpone(factory.plans().catalog(), name);
     }
 
     private void replanReaders(String writer) {
@@ -333,7 +346,9 @@ final class ProjectLoop implements AutoCloseable {
             if (supervisors.containsKey(pipeline.name())
                     && !Collections.disjoint(plans.readByName(pipeline.name()), changed)) {
                 changed.addAll(plans.maintainedBy(pipeline.name()));
-                save(pipeline, "");
+                if (!factory.redefinitions().postpone(plans.catalog(), pipeline.name())) {
+                    save(pipeline, "");
+                }
             }
         }
     }

@@ -12,6 +12,7 @@ import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.StoredVersions;
 import io.millrace.app.pipeline.WarmingRun;
 import io.millrace.app.service.Predecessors.Predecessor;
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.run.Alignment;
 import io.millrace.kafka.ServedFormat;
@@ -43,6 +44,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final ServedTables served;
     private final CatalogStore catalog;
     private final Notices notices;
+    private final Redefinitions redefinitions = new Redefinitions(System::nanoTime);
     private final TableOwners owners = new TableOwners();
     private final ShownTables shown;
     private final ProjectPlans plans;
@@ -142,6 +144,10 @@ final class ProjectPipelineFactory implements PipelineFactory {
                 .folderOf(name)
                 .map(folder -> project.states().scriptOf(name, folder))
                 .ifPresent(script -> show(name, script));
+    }
+
+    Redefinitions redefinitions() {
+        return redefinitions;
     }
 
     ProjectGraph graph() {
@@ -325,6 +331,9 @@ final class ProjectPipelineFactory implements PipelineFactory {
         PlannedScript wanted = chosen.wanted();
         if (restarts.cause(name) == null) {
             beginVersion(name, wanted);
+        } else if (redefinitions.postpone(plans.catalog(), name)) {
+            throw new MillraceException(
+                    ErrorCode.IN_USE, name + " waits for a client that is replacing the relations which it reads");
         }
         StartDecider.Facts facts = decider.facts(
                 name, newest, chosen, last -> starts.isRunning(name) ? null : stateCheck.examine(name, last));

@@ -39,7 +39,7 @@ final class RunningSql {
             // The server does not have the plan of a job of Flink SQL.
             return plans.catalog().pipeline(name).filter(plans::runsAsFlinkSql).isPresent();
         }
-        SupervisorState state = supervisor.stateAfterOrders();
+        SupervisorState state = factory.redefinitions().isPostponed(name) ? null : supervisor.stateAfterOrders();
         return state != null
                 && state.fileProblem() == null
                 && state.waiting() == null
