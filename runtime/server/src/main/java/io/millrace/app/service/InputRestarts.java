@@ -29,6 +29,9 @@ final class InputRestarts {
 
     private final CatalogStore catalog;
 
+    /** The readers whose restart was accepted since this process began. */
+    private final Set<String> acceptedHere = ConcurrentHashMap.newKeySet();
+
     InputRestarts(VersionChange.Context context, ProjectGraph graph, CatalogStore catalog) {
         this.catalog = catalog;
         this.context = context;
@@ -57,9 +60,17 @@ final class InputRestarts {
         for (PlannedTable table : tables) {
             graph.readersOf(ProjectGraph.topic(table)).forEach((reader, script) -> {
                 if (states.hasResumableState(reader, script, context.runtime().traits())) {
+                    acceptedHere.add(reader);
                     catalog.set(reader, Flag.MAY_RESTART, true);
                 }
             });
+        }
+    }
+
+    /** A pipeline has resumed. A consent from an earlier process was not needed then, and must not apply to a later change. */
+    void resumed(String pipeline) {
+        if (!acceptedHere.contains(pipeline)) {
+            catalog.set(pipeline, Flag.MAY_RESTART, false);
         }
     }
 

@@ -475,6 +475,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
             run = new WarmingRun(run, () -> run(name, script, false));
         }
         starts.runs(name, script, run);
+        restarts.resumed(name);
         if (project.states().has(name, script)) {
             changes.forgetChoice(name, script);
         }
