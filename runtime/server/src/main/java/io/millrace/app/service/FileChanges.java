@@ -215,10 +215,10 @@ final class FileChanges {
         return next;
     }
 
-    private static List<Step> removedSequences(ProjectCatalog before, ProjectCatalog after) {
-        Set<String> names = new TreeSet<>(ProjectSchema.of(before).sequences().keySet());
+    private static List<Step> removedSequences(ProjectCatalog from, ProjectCatalog to) {
+        Set<String> names = new TreeSet<>(ProjectSchema.of(from).sequences().keySet());
         if (!names.isEmpty()) {
-            names.removeAll(ProjectSchema.of(after).sequences().keySet());
+            names.removeAll(ProjectSchema.of(to).sequences().keySet());
         }
         return names.stream()
                 .<Step>map(name -> new Step.SetSequence(name, null))

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -134,8 +135,9 @@ public final class ProjectChanges implements ChangeControl {
             Runnable rewind = () -> {
                 prepare.run(); // the last snapshot may have displaced the point
                 factory.starts().forget(name);
-                prepared.get().run();
-                factory.restarts().acceptForReadersOf(prepared.get().resentTables());
+                PipelineRewind ready = Objects.requireNonNull(prepared.get());
+                ready.run();
+                factory.restarts().acceptForReadersOf(ready.resentTables());
             };
             return supervisor.change(prepare, rewind, name + " was rewound.");
         });

@@ -61,7 +61,7 @@ final class SourceHistory {
         // The topics that a pattern has matched may all be gone.
         boolean isSamePattern = isPattern(one)
                 && isPattern(other)
-                && one.options().get(PATTERN).equals(other.options().get(PATTERN));
+                && Objects.equals(one.options().get(PATTERN), other.options().get(PATTERN));
         boolean isEditedPattern =
                 (isPattern(one) || isPattern(other)) && one.name().equals(other.name());
         return isSamePattern || isEditedPattern || !Collections.disjoint(topicsOf(one), topicsOf(other));

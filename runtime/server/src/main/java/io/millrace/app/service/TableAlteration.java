@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  * replace that topic when the new definition is opened.
  */
 final class TableAlteration {
-    private final ProjectPipelineFactory factory;
+
     private final EditableTables tables;
     private final FileChanges files;
     private final KafkaClients clients;
 
     TableAlteration(ProjectPipelineFactory factory, FileChanges files) {
-        this.factory = factory;
+
         this.tables = factory.editable();
         this.files = files;
         this.clients = KafkaClients.of(factory.project().bootstrapServers(), "millrace-edits");
@@ -48,6 +48,7 @@ final class TableAlteration {
      * @param altered knows where the values of its columns come from
      * @param next the project with the new definition
      */
+    @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of an array are nullable
     void apply(TableDefinition altered, ProjectSchema next, Definition table, ProjectEdits.DdlClient client)
             throws IOException {
 

@@ -10,6 +10,9 @@ import java.util.Set;
 
 /** Which pipeline writes which served table: two that write the same one would undo each other's rows. */
 final class TableOwners {
+    /** Begins the name under which an editable table's writer owns it. No pipeline has a slash in its name. */
+    static final String EDITS_PREFIX = "edits/";
+
     private final Map<String, String> owners = new HashMap<>();
 
     /**
@@ -25,7 +28,7 @@ final class TableOwners {
                 throw new MillraceException(
                         ErrorCode.IN_USE,
                         "The served table " + table
-                                + (owner.startsWith(EditableTables.OWNER_PREFIX)
+                                + (owner.startsWith(EDITS_PREFIX)
                                         ? " is an editable table"
                                         : " is written by " + owner + ".sql")
                                 + " already",
