@@ -2,6 +2,7 @@ package io.millrace.connect.s3;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystemException;
@@ -26,6 +27,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /** A bucket. */
 final class S3FileSystem extends FileSystem {
@@ -35,6 +37,8 @@ final class S3FileSystem extends FileSystem {
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
     private static final int FORBIDDEN = 403;
+    private static final int PRECONDITION_FAILED = 412;
+    private static final int NOT_IMPLEMENTED = 501;
 
     /** Error codes of S3, and one of MinIO, that waiting does not mend.  */
     private static final Set<String> REFUSALS = Set.of(
@@ -199,17 +203,34 @@ final class S3FileSystem extends FileSystem {
         });
     }
 
-    /** Makes an object of a file on this machine, in one step. */
-    void put(S3Path path, Path from) throws IOException {
+    /** Makes an object of a file on this machine, in one step. A server without conditional writes ignores {@code mustBeNew}. */
+    void put(S3Path path, Path from, boolean mustBeNew) throws IOException {
         // The socket's timeout covers only reads, so an upload that stalls needs a deadline.
         Duration deadline = UPLOAD_TIMEOUT.plusSeconds(Files.size(from) / SLOWEST_UPLOAD_BYTES_PER_SECOND);
-        var unused = ask(
-                path,
-                () -> client.putObject(
-                        request -> request.bucket(name)
-                                .key(path.key())
-                                .overrideConfiguration(settings -> settings.apiCallAttemptTimeout(deadline)),
-                        RequestBody.fromFile(from)));
+        PutObjectRequest request = PutObjectRequest.builder()
+                .bucket(name)
+                .key(path.key())
+                .overrideConfiguration(settings -> settings.apiCallAttemptTimeout(deadline))
+                .build();
+        if (!mustBeNew) {
+            var unused = ask(path, () -> client.putObject(request, RequestBody.fromFile(from)));
+        } else if (!ask(path, () -> putIfAbsent(request, from))) {
+            throw new FileAlreadyExistsException(path.toString());
+        }
+    }
+
+    private boolean putIfAbsent(PutObjectRequest request, Path from) {
+        try {
+            client.putObject(request.toBuilder().ifNoneMatch("*").build(), RequestBody.fromFile(from));
+        } catch (AwsServiceException e) {
+            if (e.statusCode() == PRECONDITION_FAILED) {
+                return false;
+            } else if (e.statusCode() != NOT_IMPLEMENTED) {
+                throw e;
+            }
+            client.putObject(request, RequestBody.fromFile(from));
+        }
+        return true;
     }
 
     void create(Path path) throws IOException {

@@ -9,17 +9,20 @@ import java.nio.file.Path;
 final class S3Output extends FilterOutputStream {
     private final S3Path path;
     private final Path gathered;
+    private final boolean mustBeNew;
     private boolean hasFailed;
     private boolean isClosed;
 
-    private S3Output(S3Path path, Path gathered) throws IOException {
+    private S3Output(S3Path path, Path gathered, boolean mustBeNew) throws IOException {
         super(Files.newOutputStream(gathered));
         this.path = path;
         this.gathered = gathered;
+        this.mustBeNew = mustBeNew;
     }
 
-    static S3Output open(S3Path path) throws IOException {
-        return new S3Output(path, Files.createTempFile("millrace-s3", ""));
+    /** @param mustBeNew whether {@link #close} fails if the object exists by then */
+    static S3Output open(S3Path path, boolean mustBeNew) throws IOException {
+        return new S3Output(path, Files.createTempFile("millrace-s3", ""), mustBeNew);
     }
 
     @Override
@@ -41,7 +44,7 @@ final class S3Output extends FilterOutputStream {
         try {
             out.close();
             if (!hasFailed) {
-                path.getFileSystem().put(path, gathered);
+                path.getFileSystem().put(path, gathered, mustBeNew);
             }
         } finally {
             Files.deleteIfExists(gathered);

@@ -117,7 +117,7 @@ public final class S3Provider extends FileSystemProvider {
         if (Set.of(options).contains(StandardOpenOption.APPEND)) {
             throw new UnsupportedOperationException("objects are written as a whole");
         }
-        return S3Output.open(s3(path));
+        return S3Output.open(s3(path), Set.of(options).contains(StandardOpenOption.CREATE_NEW));
     }
 
     @Override
@@ -170,7 +170,7 @@ public final class S3Provider extends FileSystemProvider {
         Path local = Files.createTempFile("millrace-s3", "");
         try (InputStream in = newInputStream(source)) {
             Files.copy(in, local, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-            s3(target).getFileSystem().put(s3(target), local);
+            s3(target).getFileSystem().put(s3(target), local, false);
         } finally {
             Files.delete(local);
         }

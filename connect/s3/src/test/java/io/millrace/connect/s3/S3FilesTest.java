@@ -24,7 +24,10 @@ import io.millrace.dataflow.TableDefinition;
 import io.millrace.testkit.MinioServer;
 import io.millrace.testkit.TestRow;
 import io.millrace.testkit.TestRows;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -92,6 +95,15 @@ class S3FilesTest {
             writer.write(TestRows.batch(TYPE, TestRow.row("dock " + epoch % 2, (int) epoch)));
             return sink.commit(epoch, List.of(Objects.requireNonNull(writer.stage())));
         }
+    }
+
+    @Test
+    void createNewReplacesNoObject() throws Exception {
+        Path key = FileLocation.of("s3://dock/created/once");
+        Files.writeString(key, "first", StandardOpenOption.CREATE_NEW);
+        assertThatThrownBy(() -> Files.writeString(key, "second", StandardOpenOption.CREATE_NEW))
+                .isInstanceOf(FileAlreadyExistsException.class);
+        assertThat(Files.readString(key)).isEqualTo("first");
     }
 
     /** A process ends after each of the steps in which files appear, and the next one goes on. */
