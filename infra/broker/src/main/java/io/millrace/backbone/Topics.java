@@ -198,6 +198,8 @@ public final class Topics implements AutoCloseable {
             awaitListed(name, false);
         } catch (ExecutionException e) {
             throw explain("delete", name, e.getCause());
+        } catch (KafkaException e) {
+            throw explain("delete", name, e);
         }
     }
 
@@ -223,6 +225,8 @@ public final class Topics implements AutoCloseable {
             awaitListed(name, false);
         } catch (ExecutionException e) {
             throw explain("delete", name, e.getCause());
+        } catch (KafkaException e) {
+            throw explain("delete", name, e);
         }
     }
 

@@ -18,6 +18,7 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
@@ -157,6 +158,20 @@ public final class CompactedTopic implements AutoCloseable {
             compacted.readToEnd(values);
         }
         return values.map();
+    }
+
+    /**
+     * Waits for the transactions that are open in a topic of one partition, since they hide later records from {@link #readAll}.
+     *
+     * @throws TimeoutException if one is still open after the timeout
+     */
+    public static void awaitTransactions(KafkaClients clients, String topic, Duration timeout) {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        long end = uncommittedEnd(clients, partition);
+        try (CompactedTopic stable = committed(clients, topic)) {
+            stable.scanner.scan(
+                    stable.scanner.endOffsets(List.of(partition)), Map.of(partition, end), timeout, record -> true);
+        }
     }
 
     /** Where a partition ends now, including its open transactions. */

@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>the caller's own settings, from {@link #with}.
  * </ol>
  *
+ * <p>Producers and admin clients obey the gate of the {@link ProcessLead}, if there is one.
+ *
  * <p>The methods that create a client throw {@link org.apache.kafka.common.KafkaException} if Kafka rejects the settings.
  */
 public final class KafkaClients {
@@ -51,6 +53,7 @@ public final class KafkaClients {
             Map.of(ENABLE_METRICS_PUSH_CONFIG, "false", METRIC_REPORTER_CLASSES_CONFIG, "");
 
     private static final long KAFKA_REQUEST_TIMEOUT_MILLIS = 30_000;
+    private static final long KAFKA_MAX_BLOCK_MILLIS = 60_000;
 
     /** The settings of a consumer that also apply, or make no difference, when the log is read without one. */
     private static final Set<String> WITHOUT_CONSUMER = Set.of(
@@ -138,19 +141,34 @@ public final class KafkaClients {
     }
 
     public <K, V> Producer<K, V> producer(ProducerProfile profile, Serializer<K> keys, Serializer<V> values) {
-        return new KafkaProducer<>(settings(profile), keys, values);
+        Map<String, Object> settings = settings(profile);
+        Producer<K, V> producer = new KafkaProducer<>(settings, keys, values);
+        long maxBlockMillis = settings.containsKey(ProducerConfig.MAX_BLOCK_MS_CONFIG)
+                ? millis(settings, ProducerConfig.MAX_BLOCK_MS_CONFIG)
+                : KAFKA_MAX_BLOCK_MILLIS;
+        ProcessLead lead = ProcessLead.current().orElse(null);
+        return lead == null ? producer : new GatedProducer<>(producer, lead.gate(), Duration.ofMillis(maxBlockMillis));
     }
 
     /** An admin client without metrics reporters, whose calls time out as the user's properties or Kafka's defaults say. */
     public Admin admin() {
-        return Admin.create(adminSettings());
+        ProcessLead lead = ProcessLead.current().orElse(null);
+        return lead == null ? Admin.create(adminSettings()) : new GatedAdmin(adminSettings(), lead.gate());
     }
 
     /** An admin client whose calls fail after {@code timeout}, whatever the user's properties say. */
     public Admin admin(Duration timeout) {
+        return withTimeout(timeout).admin();
+    }
+
+    /** The same without a {@link LeaderGate}, for the election itself. */
+    public Admin ungatedAdmin(Duration timeout) {
+        return Admin.create(withTimeout(timeout).adminSettings());
+    }
+
+    private KafkaClients withTimeout(Duration timeout) {
         return with(DEFAULT_API_TIMEOUT_MS_CONFIG, timeout.toMillis())
-                .with(REQUEST_TIMEOUT_MS_CONFIG, timeout.toMillis())
-                .admin();
+                .with(REQUEST_TIMEOUT_MS_CONFIG, timeout.toMillis());
     }
 
     /** The settings that {@link #consumer} uses. They may contain passwords. */

@@ -78,6 +78,7 @@ public final class ProduceClient {
     private final CoordinatorClient coordinator;
     private final int requestTimeoutMillis;
     private final long maxBlockNanos;
+    private final LeaderGate gate = ProcessLead.currentGate();
     private final ReentrantLock lock = new ReentrantLock();
 
     /** The batches that are not acknowledged. No queue is empty. */
@@ -149,7 +150,14 @@ public final class ProduceClient {
 
     /** Fences the earlier producers of the transactional id. */
     public void init() {
+        confirmLead();
         run(true, coordinator::init);
+        confirmLead();
+    }
+
+    /** At the same points as {@link GatedProducer}. */
+    private void confirmLead() {
+        gate.confirm(Duration.ofNanos(maxBlockNanos));
     }
 
     public int partitionCount(String topic) {
@@ -191,6 +199,7 @@ public final class ProduceClient {
     }
 
     public void commit() {
+        confirmLead();
         run(true, deadline -> {
             drainTo(0, deadline);
             isCommitting = true;
