@@ -163,6 +163,7 @@ class ManagedClusterTest {
                             "topic|no-rights|Read, DescribeConfigs|MISSING: Read, DescribeConfigs",
                             "topic|read-only|Write|MISSING: Write",
                             "topic|millrace.served.ids|Read, Write, Create, Delete, DescribeConfigs|can be created; Kafka does not list the rights",
+                            "group|millrace-leader-*|Read|visible; Kafka does not list the rights",
                             "group|no-rights|Read|MISSING: Read",
                             "transactional id|no-rights-*|Write|MISSING: Write",
                             "transactional id|millrace-*|Write|visible; Kafka does not list the rights");

@@ -2,6 +2,7 @@ package io.millrace.app.command;
 
 import io.millrace.app.backup.BackupRepository;
 import io.millrace.app.backup.Backups;
+import io.millrace.app.backup.ProjectLayout;
 import io.millrace.app.backup.SharedCatalogKey;
 import io.millrace.app.backup.StateStore;
 import io.millrace.app.pipeline.KafkaLog;
@@ -9,6 +10,8 @@ import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.service.Notices;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.LeaderGate;
+import io.millrace.server.catalog.storage.CatalogKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.flink.util.TimeUtils;
@@ -44,9 +47,22 @@ final class BackupOptions {
                             + " A folder or s3://BUCKET/PREFIX.")
     private @Nullable String stateStore;
 
+    boolean hasStateStore() {
+        return stateStore != null;
+    }
+
+    /** The identity of a project on an external broker, which the state store gives to each machine; null if it has none yet. */
+    @Nullable
+    String projectId(ProjectLayout layout) {
+        return stateStore == null
+                ? SharedCatalogKey.local(layout).map(CatalogKey::id).orElse(null)
+                : SharedCatalogKey.fetch(resolve(layout.folder(), stateStore), layout)
+                        .id();
+    }
+
     /** Fetches what this machine lacks, and has the pipelines write to the store; null if there is none. */
     @Nullable
-    StateStore openStateStore(Path project, KafkaLog log, PipelineStates states, Notices notices) {
+    StateStore openStateStore(Path project, KafkaLog log, PipelineStates states, LeaderGate gate, Notices notices) {
         if (stateStore == null) {
             return null;
         } else if (log.isOwn()) {
@@ -57,9 +73,7 @@ final class BackupOptions {
                     null);
         }
         StateStore store = StateStore.open(
-                resolve(project, stateStore), states.tableFolder().resolveSibling("pipelines"), notices);
-        var unused = SharedCatalogKey.fetch(
-                resolve(project, stateStore), states.tableFolder().resolveSibling(""));
+                resolve(project, stateStore), states.tableFolder().resolveSibling("pipelines"), gate, notices);
         states.mirrorTo(store);
         return store;
     }

@@ -24,6 +24,7 @@ final class Stage implements AutoCloseable {
     private final Serving serving;
     private @Nullable Standby standby;
     private boolean isListening;
+    private boolean isClosed;
 
     Stage(Project project, Service service, HttpAddress address, Terminal terminal) {
         this.project = project;
@@ -45,6 +46,10 @@ final class Stage implements AutoCloseable {
 
     Serving serving() {
         return serving;
+    }
+
+    boolean isClosed() {
+        return isClosed;
     }
 
     /** Whether the project has turned out to be where it was expected. */
@@ -103,6 +108,7 @@ final class Stage implements AutoCloseable {
 
     @Override
     public void close() {
+        isClosed = true;
         endStandby();
         serving.close();
         runtime.close();

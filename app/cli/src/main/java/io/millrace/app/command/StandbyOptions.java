@@ -20,7 +20,10 @@ final class StandbyOptions {
     private static final Duration LOOK = Duration.ofSeconds(2);
     private static final Duration PORT_PATIENCE = Duration.ofMillis(500);
 
-    @Option(names = "--standby", description = "Follow the process that runs the folder, and take over when it ends.")
+    @Option(
+            names = "--standby",
+            description = "Follow the process that runs the folder, and take over when it ends."
+                    + " With --state-store, also wait for a leader on another machine to fail.")
     private boolean standsBy;
 
     @Option(
@@ -32,6 +35,11 @@ final class StandbyOptions {
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
+
+    /** Whether a leader on another machine keeps the project while it is alive. */
+    boolean waitsForLeader() {
+        return standsBy && !takesOver;
+    }
 
     /** The process whose place this one is to take; empty if it is to start at once. */
     Optional<FolderClaim.Place> predecessor(Path folder) {
@@ -53,7 +61,8 @@ final class StandbyOptions {
     }
 
     /** Follows the other process on the stage, until the folder is this one's. */
-    FolderClaim succeed(FolderClaim.Place other, Path folder, Stage stage, HttpAddress address, Terminal terminal)
+    FolderClaim succeed(
+            FolderClaim.Place other, Path folder, Stage stage, HttpAddress address, Terminal terminal, Runnable onReady)
             throws InterruptedException {
         terminal.say("Catching up with process " + other.pid() + ".");
         boolean isThere = true;
@@ -68,6 +77,7 @@ final class StandbyOptions {
             }
             FolderClaim.awaitPlace(folder).ifPresent(place -> stop(place, terminal));
         } else if (isThere) {
+            onReady.run();
             terminal.say("Ready to take over when process " + other.pid() + " ends.");
         }
         FolderClaim claim = FolderClaim.await(folder);

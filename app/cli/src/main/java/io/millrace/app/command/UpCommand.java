@@ -28,6 +28,7 @@ import io.millrace.app.service.RemotePipelines;
 import io.millrace.app.service.Service;
 import io.millrace.app.verify.Verifications;
 import io.millrace.connect.kafka.ProjectFeeds;
+import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.text.SqlDialect;
@@ -49,6 +50,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,7 +69,11 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"1:the broker in this process has failed", "2:wrong use", "130, 143:stopped"})
+        exitCodeList = {
+            "1:the broker in this process has failed, or another process has taken over",
+            "2:wrong use",
+            "130, 143:stopped"
+        })
 final class UpCommand implements Callable<Integer> {
     private static final long CHECK_INTERVAL_MILLIS = 500;
     /** Planning takes seconds; whoever waits for the address should not have to wait for a slow source as well. */
@@ -230,15 +236,21 @@ final class UpCommand implements Callable<Integer> {
         if (other != null) {
             Warmup.run(workers);
         }
-        try (Service service = new Service(said::say, DeployedPipelines.watch(folder));
+        try (Leadership leadership = new Leadership(backup, address, terminal);
+                Service service = new Service(said::say, DeployedPipelines.watch(folder));
                 Stage ready = other == null ? null : new Stage(projectOf(other), service, address, terminal);
                 FolderClaim claim = other == null
                         ? FolderClaim.take(folder).orElse(null)
-                        : standby.succeed(other, folder, ready, address, terminal)) {
+                        : standby.succeed(other, folder, ready, address, terminal, () -> log.given()
+                                .ifPresent(broker -> leadership.follow(broker, layout(null))))) {
             if (claim == null) {
                 terminal.say("Cannot write to " + folder + ", so commands such as millrace status need --url.");
             }
-            return run(claim, service, ready, address, said);
+            try {
+                return run(claim, leadership, service, ready, address, said);
+            } catch (MillraceException | KafkaException e) {
+                throw leadership.isLost() ? Leadership.lost() : e;
+            }
         }
     }
 
@@ -266,14 +278,20 @@ final class UpCommand implements Callable<Integer> {
     }
 
     /** @param ready what this process has set up as a standby; null if it was none */
-    private int run(@Nullable FolderClaim claim, Service service, @Nullable Stage ready, HttpAddress address, Said said)
+    private int run(
+            @Nullable FolderClaim claim,
+            Leadership leadership,
+            Service service,
+            @Nullable Stage ready,
+            HttpAddress address,
+            Said said)
             throws Exception {
         Terminal terminal = said.terminal;
         AtomicReference<Supplier<RowPolicies>> policies = new AtomicReference<>(policiesAtStart(address, ready));
         if (address.access() != null) {
             address.access().withholdTopics(() -> policies.get().get().topics());
         }
-        try (KafkaLog kafka = log.open(folder, page, terminal);
+        try (KafkaLog kafka = openAsLeader(claim, leadership, ready, terminal);
                 Publisher publisher = new Publisher(
                         kafka.bootstrapServers(), claim == null ? null : folder, service, () -> policies.get()
                                 .get());
@@ -281,7 +299,7 @@ final class UpCommand implements Callable<Integer> {
                 ConnectService plugins = connect.open(address, kafka.bootstrapServers(), terminal);
                 Journal journal = claim == null ? null : new Journal(claim.journal(), service::names);
                 Stage stage = stage(project(claim, kafka, schemas), ready, service, address, terminal);
-                StateStore store = backup.openStateStore(folder, kafka, stage.states(), said::say);
+                StateStore store = backup.openStateStore(folder, kafka, stage.states(), leadership.gate(), said::say);
                 Backups backups = new Backups(layout(kafka.dataDirectory()), backupSettings(), said::say);
                 ProjectFeeds feeds = ProjectFeeds.open(
                         kafka.bootstrapServers(),
@@ -303,6 +321,7 @@ final class UpCommand implements Callable<Integer> {
             serving.answerVerifications(verifications);
             serving.showProject(
                     folder, service::catalog, allowsDdl ? Writers.OPERATORS_AND_LOCAL_CLIENTS : Writers.OPERATORS);
+            leadership.closeProbes();
             stage.listen(address, terminal);
             ShutdownGuard guard = ShutdownGuard.closing(List.of(
                     () -> terminal.say("Stopping."),
@@ -316,6 +335,7 @@ final class UpCommand implements Callable<Integer> {
                     plugins,
                     schemas,
                     publisher,
+                    leadership,
                     kafka));
             try {
                 serving.showSchemas(schemas.url());
@@ -341,7 +361,13 @@ final class UpCommand implements Callable<Integer> {
                         .ifPresent(url -> said.say(null, forOthers(url, kafka, address.access() != null)));
                 while (!guard.awaitStopped(CHECK_INTERVAL_MILLIS)) {
                     guard.requireAlive();
-                    if (kafka.hasFailed()) {
+                    if (leadership.isLost()) {
+                        // The ports close first, because pipelines can take seconds to stop.
+                        sql.close();
+                        serving.close();
+                        said.say(null, "This process no longer leads the project. Stopping.");
+                        throw Leadership.lost();
+                    } else if (kafka.hasFailed()) {
                         return 1;
                     } else if (isStarting && !guard.isStopping() && countStarting(service.statuses()) == 0) {
                         isStarting = false;
@@ -356,6 +382,18 @@ final class UpCommand implements Callable<Integer> {
                 guard.close();
             }
         }
+    }
+
+    /** Nothing may be fetched from the state store or written to the log before this returns. */
+    private KafkaLog openAsLeader(
+            @Nullable FolderClaim claim, Leadership leadership, @Nullable Stage ready, Terminal terminal)
+            throws InterruptedException {
+        KafkaLog kafka = log.open(folder, page, terminal);
+        if (!kafka.isOwn()) { // so there is nothing to close after a failure
+            ProjectLayout layout = layout(claim == null ? FolderClaim.marks(Path.of("")) : null);
+            leadership.take(kafka.bootstrapServers(), layout, standby.waitsForLeader(), ready);
+        }
+        return kafka;
     }
 
     /** The broker admits users before the server has read the project. */
@@ -422,7 +460,7 @@ final class UpCommand implements Callable<Integer> {
 
     private static Stage stage(
             Project project, @Nullable Stage ready, Service service, HttpAddress address, Terminal terminal) {
-        if (ready != null) {
+        if (ready != null && !ready.isClosed()) {
             if (ready.isFor(project)) {
                 return ready;
             }

@@ -14,6 +14,7 @@ import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.RightsProbe;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.server.leader.Election;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -46,7 +47,7 @@ public final class BrokerCheck {
     /** The topics that Millrace creates if they are missing. */
     private final Set<String> ownTopics = new TreeSet<>();
 
-    private final Set<String> groups = new TreeSet<>();
+    private final Set<String> groups = new TreeSet<>(Set.of(Election.PREFIX + ANY));
     private final Set<String> transactionalIds = new TreeSet<>(Set.of("millrace-" + ANY));
     private int missing;
 
@@ -61,6 +62,7 @@ public final class BrokerCheck {
                         InternalTopics.EPOCHS,
                         InternalTopics.TABLES)
                 .forEach(this::addOwn);
+        addOwn(InternalTopics.CATALOG_PREFIX + ANY, DESCRIBE_CONFIGS, DELETE);
         if (hasOwnRegistry) {
             addOwn(InternalTopics.SCHEMAS);
             transactionalIds.add("millrace.registry." + InternalTopics.SCHEMAS);

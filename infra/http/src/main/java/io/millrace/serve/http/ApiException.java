@@ -1,5 +1,6 @@
 package io.millrace.serve.http;
 
+import io.javalin.http.Context;
 import io.millrace.data.NearestName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ public final class ApiException extends RuntimeException {
     /** Where a body stops making sense: line and column count from 1, the byte offset from 0, the event from 0. */
     record Position(int line, int column, long offset, int event) {}
 
-    ApiException(int status, String code, String message, String hint) {
+    public ApiException(int status, String code, String message, String hint) {
         this(status, code, message, hint, null);
     }
 
@@ -45,6 +46,11 @@ public final class ApiException extends RuntimeException {
     /** What to do about it. */
     public String hint() {
         return hint;
+    }
+
+    /** Makes this the response to a request. */
+    public void answer(Context context) {
+        JsonResponses.answer(context.status(status), body());
     }
 
     /** The body of the answer. */

@@ -2,6 +2,7 @@ package io.millrace.app.backup;
 
 import io.millrace.base.AtomicFile;
 import io.millrace.base.FileTrees;
+import io.millrace.kafka.LeaderGate;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.Channels;
@@ -9,6 +10,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,12 +41,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class PipelineMirror {
     private static final Pattern NAME = Pattern.compile("\\d{16}-[0-9a-f-]{36}");
+    private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
 
     private final Path local;
     private final Path bases;
     private final Path tails;
     private final ChunkStore chunks;
     private final String writer;
+    private final LeaderGate gate;
 
     /** Guards the next two fields and the chunks, and is taken before {@link #tailLock}. */
     private final Object baseLock = new Object();
@@ -69,12 +74,13 @@ final class PipelineMirror {
     record Piece(String name, long offset, String bytes) {}
 
     /** @param writer identifies this machine's state folder */
-    PipelineMirror(Path local, Path remote, String writer) {
+    PipelineMirror(Path local, Path remote, String writer, LeaderGate gate) {
         this.local = local;
         this.bases = remote.resolve("bases");
         this.tails = remote.resolve("tails");
         this.chunks = new ChunkStore(remote.resolve("chunks"));
         this.writer = writer;
+        this.gate = gate;
     }
 
     private static String name(long number, String writer) {
@@ -225,7 +231,7 @@ final class PipelineMirror {
     void writeBase() throws IOException {
         synchronized (baseLock) {
             NavigableMap<String, Path> earlier = requireUnchanged();
-            String name = name(earlier.isEmpty() ? 1 : numberOf(earlier.lastKey()) + 1, writer);
+            String name = name(earlier.isEmpty() ? 1 : numberAfter(earlier.lastKey()), writer);
             Base base;
             try (PinnedFiles pins = new PinnedFiles()) {
                 long firstTail;
@@ -241,6 +247,7 @@ final class PipelineMirror {
             newestBase = name;
             baseFiles = base.files();
             continueAfter(base);
+            confirmLead(Duration.ZERO); // otherwise a successor may be fetching the earlier base
             for (Path old : earlier.values()) {
                 Files.deleteIfExists(old);
             }
@@ -250,6 +257,20 @@ final class PipelineMirror {
                 }
             }
             chunks.keepOnly(StoredFile.chunksOf(base.files()));
+        }
+    }
+
+    /** A new writer skips a number, which its predecessor may still use if it was paused during a write. */
+    private long numberAfter(String base) {
+        return numberOf(base) + (writerOf(base).equals(writer) ? 1 : 2);
+    }
+
+    /** See {@link LeaderGate#confirm(Duration, Duration)}. */
+    void confirmLead(Duration maxAge) throws IOException {
+        try {
+            gate.confirm(maxAge, CONFIRM_TIMEOUT);
+        } catch (KafkaException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -270,6 +291,7 @@ final class PipelineMirror {
             isFenced = true;
         }
         requireNotFenced();
+        confirmLead(Duration.ZERO);
         return all;
     }
 
@@ -296,6 +318,7 @@ final class PipelineMirror {
                 }
             }
             if (!pieces.isEmpty()) {
+                confirmLead(LeaderGate.LEASE);
                 Document.write(tails.resolve(name(nextTail, writer)), new Tail(pieces));
                 nextTail++;
                 storedBytes.putAll(ends);

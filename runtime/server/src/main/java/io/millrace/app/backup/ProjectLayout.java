@@ -3,7 +3,9 @@ package io.millrace.app.backup;
 import io.millrace.app.rules.Protection;
 import io.millrace.app.service.FolderClaim;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,20 @@ public record ProjectLayout(Path folder, @Nullable Path data, Path secure) {
 
     Path states() {
         return home().resolve("pipelines");
+    }
+
+    /** Whether a pipeline has run on this folder. */
+    public boolean hasState() {
+        return Files.exists(states());
+    }
+
+    /** Tells this folder from the project's folders on other machines. */
+    public String folderId() {
+        try {
+            return Identity.of(home()).copy();
+        } catch (IOException e) {
+            return UUID.randomUUID().toString(); // the folder is read-only
+        }
     }
 
     /** Tells this project from others, also after it has moved to another folder. */

@@ -7,18 +7,24 @@ import io.millrace.data.MillraceException;
 import io.millrace.server.catalog.storage.CatalogKey;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Gives all machines that use a state store the same {@link CatalogKey}. */
 public final class SharedCatalogKey {
     private SharedCatalogKey() {}
 
+    /** The key of a project without a state store; empty until its catalog is first written. */
+    public static Optional<CatalogKey> local(ProjectLayout layout) {
+        return CatalogKey.inFolder(layout.home());
+    }
+
     /** Copies the store's key into a project. A store without one first gets the project's, or a new one. */
-    public static CatalogKey fetch(String location, Path home) {
-        Path shared = Storage.at(location).resolve(CatalogKey.FILE);
-        Path local = home.toAbsolutePath().resolve(CatalogKey.FILE);
+    public static CatalogKey fetch(String location, ProjectLayout layout) {
+        Path shared = StateStore.root(location, layout.home()).resolve(CatalogKey.FILE);
+        Path local = layout.home().resolve(CatalogKey.FILE);
         try {
             if (CatalogKey.read(shared).isEmpty()) {
-                Storage.write(
+                Storage.writeIfAbsent(
                         shared,
                         CatalogKey.read(local)
                                 .orElseGet(CatalogKey::random)

@@ -8,8 +8,10 @@ import io.millrace.connect.file.FileLocation;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StateMirror;
+import io.millrace.kafka.LeaderGate;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +36,7 @@ public final class StateStore implements StateMirror, AutoCloseable {
     private final Path root;
     private final Path states;
     private final String writer;
+    private final LeaderGate gate;
     private final Notices notices;
     private final Map<String, PipelineMirror> mirrors = new ConcurrentHashMap<>();
     private final Map<String, String> problems = new ConcurrentHashMap<>();
@@ -42,11 +45,12 @@ public final class StateStore implements StateMirror, AutoCloseable {
     private ProcessGauges.@Nullable Registration gauge;
     private long renewalDueNanos = System.nanoTime() + RENEWAL_INTERVAL_NANOS;
 
-    private StateStore(String location, Path root, Path states, String writer, Notices notices) {
+    private StateStore(String location, Path root, Path states, String writer, LeaderGate gate, Notices notices) {
         this.location = location;
         this.root = root;
         this.states = states;
         this.writer = writer;
+        this.gate = gate;
         this.notices = notices;
     }
 
@@ -55,21 +59,14 @@ public final class StateStore implements StateMirror, AutoCloseable {
      *
      * @param states the local folder with a folder for each pipeline
      */
-    public static StateStore open(String location, Path states, Notices notices) {
-        Path root = Storage.at(location);
+    public static StateStore open(String location, Path states, LeaderGate gate, Notices notices) {
         Path local = states.toAbsolutePath().normalize();
         Path home = Objects.requireNonNull(local.getParent());
-        if (FileLocation.isHere(root) && (root.startsWith(home) || home.startsWith(root))) {
-            throw new MillraceException(
-                    ErrorCode.USAGE,
-                    "The state store " + location + " overlaps with the project's own state",
-                    "Give it a folder on another disk, or s3://BUCKET/PREFIX.",
-                    null);
-        }
+        Path root = root(location, home);
         try {
             Storage.write(root.resolve(MARKER), new byte[0]); // also shows now whether the store is writable
             StateStore store =
-                    new StateStore(location, root, local, Identity.of(home).copy(), notices);
+                    new StateStore(location, root, local, Identity.of(home).copy(), gate, notices);
             for (String pipeline : Storage.list(root.resolve("pipelines")).keySet()) {
                 String outcome =
                         store.mirror(pipeline).fetch(home.resolve("replaced").resolve(pipeline));
@@ -90,11 +87,23 @@ public final class StateStore implements StateMirror, AutoCloseable {
         }
     }
 
+    static Path root(String location, Path home) {
+        Path root = Storage.at(location);
+        if (FileLocation.isHere(root) && (root.startsWith(home) || home.startsWith(root))) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "The state store " + location + " overlaps with the project's own state",
+                    "Give it a folder on another disk, or s3://BUCKET/PREFIX.",
+                    null);
+        }
+        return root;
+    }
+
     private PipelineMirror mirror(String pipeline) {
         return mirrors.computeIfAbsent(
                 pipeline,
                 name -> new PipelineMirror(
-                        states.resolve(name), root.resolve("pipelines").resolve(name), writer));
+                        states.resolve(name), root.resolve("pipelines").resolve(name), writer, gate));
     }
 
     @Override
@@ -106,6 +115,8 @@ public final class StateStore implements StateMirror, AutoCloseable {
                 mirror(pipeline).writeBase();
             } else {
                 mirror(pipeline).writeTail(String.valueOf(folder.getFileName()));
+                // A successor fetches after it has taken the lead, so it gets every epoch that passes here.
+                mirror(pipeline).confirmLead(Duration.ZERO);
             }
         } catch (IOException e) {
             throw new IOException("the state store " + location + " cannot be written: " + Storage.reason(e), e);

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -21,6 +23,7 @@ import java.util.HexFormat;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** File operations that work both in a local folder and in a bucket. What they create locally, only the owner can read. */
@@ -58,6 +61,37 @@ final class Storage {
 
     static void write(Path file, byte[] bytes) throws IOException {
         write(file, bytes, bytes.length);
+    }
+
+    /** Writes a whole file unless it exists. Of several machines that do so at once, one succeeds. */
+    static void writeIfAbsent(Path file, byte[] bytes) throws IOException {
+        try {
+            if (FileLocation.isHere(file)) {
+                link(file, bytes);
+            } else {
+                Files.write(file, bytes, StandardOpenOption.CREATE_NEW);
+            }
+        } catch (FileAlreadyExistsException e) {
+            if (!Files.exists(file)) {
+                throw e; // a parent is not a folder
+            }
+        }
+    }
+
+    /** Unlike a rename, a hard link never replaces its target. */
+    private static void link(Path file, byte[] bytes) throws IOException {
+        Path staged = file.resolveSibling("." + UUID.randomUUID() + ".tmp");
+        write(staged, bytes);
+        try {
+            Files.createLink(file, staged);
+        } catch (FileSystemException | UnsupportedOperationException e) {
+            if (!Files.exists(file)) {
+                AtomicFile.rename(staged, file); // the file system has no links
+            }
+        } finally {
+            Files.deleteIfExists(staged);
+        }
+        AtomicFile.sync(Objects.requireNonNull(file.getParent()));
     }
 
     /** The entries of a folder, by name; none if it is missing. */

@@ -1,40 +1,22 @@
 package io.millrace.app.edit;
 
-import static java.util.Objects.requireNonNull;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.rules.ProjectSchema;
-import io.millrace.backbone.BrokerException;
-import io.millrace.backbone.TopicSpec;
-import io.millrace.backbone.Topics;
-import io.millrace.base.Causes;
 import io.millrace.data.NearestName;
-import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
-import io.millrace.kafka.KafkaClients;
-import io.millrace.kafka.LocalLog;
-import io.millrace.kafka.ProducerProfile;
 import io.millrace.planner.postgres.syntax.SequenceOptions;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.sql.edit.Sequences;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,15 +24,13 @@ import org.jspecify.annotations.Nullable;
  * {@code {"value":32,"used":true}}. Values are reserved in blocks, which the broker flushes, so a crash only leaves a gap. Thread-safe.
  */
 public final class StoredSequences implements Sequences, AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final int MIN_BLOCK = 32;
     private static final int MAX_BLOCK = 8_192;
 
-    private final KafkaClients clients;
+    private final SequenceTopic topic;
     private final Map<String, SequenceOptions> defined = new HashMap<>();
     private final Map<String, Counter> counters = new HashMap<>();
-    private @Nullable Producer<byte[], byte[]> producer;
+    private boolean isLoaded;
     private boolean isClosed;
 
     /** @param isUsed false if the value is the next one */
@@ -90,7 +70,7 @@ public final class StoredSequences implements Sequences, AutoCloseable {
     }
 
     public StoredSequences(String bootstrapServers) {
-        this.clients = KafkaClients.of(bootstrapServers, "millrace-sequences");
+        this.topic = new SequenceTopic(bootstrapServers);
     }
 
     /** @param keepsOthers whether those that the project lacks stay defined, as for a table whose old definition is still in effect */
@@ -141,6 +121,7 @@ public final class StoredSequences implements Sequences, AutoCloseable {
             counter.reserved = counter.block;
             counter.reservedNanos = System.nanoTime();
         }
+        topic.requireLead();
         counter.reserved--;
         counter.position = next;
         return next.value;
@@ -203,62 +184,24 @@ public final class StoredSequences implements Sequences, AutoCloseable {
     private Map<String, Counter> loaded() {
         if (isClosed) {
             throw new SqlFailure(SqlState.SQL_UNAVAILABLE, "the server is stopping");
-        } else if (producer == null) {
-            try (Topics topics = new Topics(clients, TIMEOUT)) {
-                Map<String, String> config = new HashMap<>(
-                        CompactedTopic.newMarkerTopic(InternalTopics.SEQUENCES).configs());
-                if (LocalLog.at(clients.bootstrapServers()).isPresent()) {
-                    config.put(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, "1");
-                }
-                topics.create(new TopicSpec(InternalTopics.SEQUENCES, 1, config));
-                CompactedTopic.readAll(clients, InternalTopics.SEQUENCES, record -> Position.read(record.value()))
-                        .forEach((name, position) -> counters.put(
-                                StandardCharsets.UTF_8.decode(name.duplicate()).toString(), new Counter(position)));
-                producer = clients.producer(ProducerProfile.INTERACTIVE);
-            } catch (KafkaException | BrokerException e) {
-                throw unavailable(e);
-            }
+        } else if (!isLoaded) {
+            topic.read().forEach((name, json) -> counters.put(name, new Counter(Position.read(json))));
+            isLoaded = true;
         }
         return counters;
     }
 
-    private Future<?> send(String name, @Nullable Position position) {
-        return requireNonNull(producer)
-                .send(new ProducerRecord<>(
-                        InternalTopics.SEQUENCES,
-                        0,
-                        name.getBytes(StandardCharsets.UTF_8),
-                        position == null ? null : position.json()));
-    }
-
     private void store(String name, @Nullable Position position) {
-        try {
-            send(name, position).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | java.util.concurrent.TimeoutException | KafkaException e) {
-            throw unavailable(e);
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
-        }
-    }
-
-    private static SqlFailure unavailable(Exception cause) {
-        return new SqlFailure(
-                SqlState.SQL_UNAVAILABLE,
-                "topic " + InternalTopics.SEQUENCES + " is not available: " + Causes.root(cause),
-                "Try again.");
+        topic.write(name, position == null ? null : position.json());
     }
 
     /** Gives the reserved values back, if the broker answers soon. */
     @Override
     public synchronized void close() {
-        if (producer != null && !isClosed) {
-            counters.forEach((name, counter) -> {
-                if (counter.reserved > 0) {
-                    var unused = send(name, counter.position);
-                }
-            });
-            producer.close(CLOSE_TIMEOUT);
-        }
         isClosed = true;
+        topic.closeWith(counters.entrySet().stream()
+                .filter(each -> each.getValue().reserved > 0)
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().position.json())));
     }
 }

@@ -1,9 +1,11 @@
 package io.millrace.app.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.base.FileTrees;
+import io.millrace.kafka.LeaderGate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,9 +14,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StateStoreTest {
@@ -22,10 +27,15 @@ class StateStoreTest {
     private Path folder;
 
     private PipelineMirror mirror(String machine) {
+        return mirror(machine, LeaderGate.OPEN);
+    }
+
+    private PipelineMirror mirror(String machine, LeaderGate gate) {
         return new PipelineMirror(
                 folder.resolve(machine),
                 folder.resolve("store"),
-                UUID.nameUUIDFromBytes(machine.getBytes(StandardCharsets.UTF_8)).toString());
+                UUID.nameUUIDFromBytes(machine.getBytes(StandardCharsets.UTF_8)).toString(),
+                gate);
     }
 
     private void append(String name, String text) throws IOException {
@@ -70,6 +80,44 @@ class StateStoreTest {
         assertThat(mirror("a").fetch(folder.resolve("aside/a"))).contains("Another machine had continued it");
         assertThat(folder.resolve("a/1f/epochs-4")).hasContent("456");
         assertThat(folder.resolve("aside/a/1f/epochs-4")).hasContent("45");
+    }
+
+    /** The first machine is paused after each of its confirmations, while the second takes over. */
+    @ParameterizedTest
+    @CsvSource({"a, b, 1", "a, b, 2", "b, a, 2", "a, b, 3"})
+    void aPausedWriterDoesNotDisturbItsSuccessor(String old, String next, int confirmations) throws IOException {
+        PipelineMirror successor = mirror(next);
+        AtomicInteger left = new AtomicInteger(Integer.MAX_VALUE);
+        PipelineMirror paused = mirror(old, (maxAge, timeout) -> {
+            if (left.decrementAndGet() == 0) {
+                assertThatCode(() -> successor.fetch(folder.resolve("aside/next")))
+                        .doesNotThrowAnyException();
+            } else if (left.get() < 0) {
+                throw new ProducerFencedException("superseded");
+            }
+        });
+        append(old + "/1f/epochs-1", "1");
+        paused.writeBase();
+        left.set(confirmations);
+        assertThatThrownBy(() -> {
+                    paused.writeBase();
+                    paused.writeBase();
+                })
+                .isInstanceOf(IOException.class);
+
+        append(next + "/1f/epochs-1", "2");
+        successor.writeTail("1f");
+        assertThat(mirror("c").fetch(folder.resolve("aside/c"))).isEmpty();
+        assertThat(folder.resolve("c/1f/epochs-1")).hasContent("12");
+    }
+
+    @Test
+    void theFirstKeyStays() throws IOException {
+        Path key = folder.resolve("store/key");
+        Storage.writeIfAbsent(key, new byte[] {1});
+        Storage.writeIfAbsent(key, new byte[] {2});
+        assertThat(key).hasBinaryContent(new byte[] {1});
+        assertThat(Storage.list(folder.resolve("store"))).containsOnlyKeys("key");
     }
 
     @ParameterizedTest

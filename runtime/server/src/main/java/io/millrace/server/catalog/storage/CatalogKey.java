@@ -1,5 +1,7 @@
 package io.millrace.server.catalog.storage;
 
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -46,6 +48,19 @@ public final class CatalogKey {
             throw new IOException(file + " is damaged");
         }
         return Optional.of(new CatalogKey(HexFormat.of().parseHex(text)));
+    }
+
+    /** @throws MillraceException if the folder has a key that cannot be read */
+    public static Optional<CatalogKey> inFolder(Path home) {
+        try {
+            return read(home.toAbsolutePath().resolve(FILE));
+        } catch (IOException e) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    "The key of the project's catalog cannot be read: " + e,
+                    "Restore it from a backup, or delete it to start from the SQL files alone.",
+                    e);
+        }
     }
 
     public static CatalogKey random() {

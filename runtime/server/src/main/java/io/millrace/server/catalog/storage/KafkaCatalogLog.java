@@ -55,15 +55,7 @@ public final class KafkaCatalogLog implements CatalogLog {
         this.clients = KafkaClients.of(bootstrapServers, "millrace-catalog");
         this.isEmbedded = isEmbedded;
         this.keyFile = home.toAbsolutePath().resolve(CatalogKey.FILE);
-        try {
-            this.key = CatalogKey.read(keyFile).orElseGet(CatalogKey::random);
-        } catch (IOException e) {
-            throw new MillraceException(
-                    ErrorCode.DATA,
-                    "The key of the project's catalog cannot be read: " + e,
-                    "Restore it from a backup, or delete it to start from the SQL files alone.",
-                    e);
-        }
+        this.key = CatalogKey.inFolder(home).orElseGet(CatalogKey::random);
         this.partition = new TopicPartition(InternalTopics.CATALOG_PREFIX + key.id(), 0);
     }
 
@@ -146,7 +138,7 @@ public final class KafkaCatalogLog implements CatalogLog {
             admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(offset)))
                     .all()
                     .get();
-        } catch (ExecutionException e) {
+        } catch (ExecutionException | KafkaException e) {
             LOG.debug("Old entries of {} remain.", partition.topic(), e);
         }
     }
