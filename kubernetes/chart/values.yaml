@@ -21,6 +21,11 @@ broker:
   address: "" # Kafka brokers of your own; default: one in the pod
   loginSecret: "" # a Secret with client.properties, if they ask for a login
 
+# A second pod that takes over when the first fails. It needs broker.address and settings.state-store, and implies podManagementPolicy=Parallel.
+# An upgrade then restarts no pod: delete the standby, and then the leader.
+standby:
+  enabled: false
+
 storage: # can only be set at installation
   size: 20Gi # for state, and for the log of a broker in the pod
   className: ""

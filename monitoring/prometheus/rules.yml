@@ -121,3 +121,10 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The scheduled backup of Millrace at {{ $labels.instance }} fails. 'millrace status' says why."
+
+      - alert: MillraceStandbyMissing
+        expr: millrace_standbys == 0 and max_over_time(millrace_standbys[1d]) > 0 and millrace_leader == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Millrace at {{ $labels.instance }} no longer has a standby. Start one with 'millrace up --standby'."

@@ -27,12 +27,23 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
+{{/* A standby is never ready, so with OrderedReady it would keep the other pod from being created. */}}
+{{- define "millrace.podManagementPolicy" -}}
+{{- if not (.Values.standby).enabled }}
+{{- .Values.podManagementPolicy | default "" }}
+{{- else if eq (.Values.podManagementPolicy | default "") "OrderedReady" }}
+{{- fail "A standby is never ready, so standby.enabled needs podManagementPolicy=Parallel." }}
+{{- else -}}
+Parallel
+{{- end }}
+{{- end }}
+
 {{/*
 The values that Kubernetes does not let a StatefulSet change. It would refuse such an upgrade only after Helm has applied the new SQL.
 They are compared as they were written, because Kubernetes stores a size such as 1024Gi as 1Ti.
 */}}
 {{- define "millrace.immutableValues" -}}
-{{- $policy := .Values.podManagementPolicy | default "OrderedReady" }}
+{{- $policy := include "millrace.podManagementPolicy" . | default "OrderedReady" }}
 {{- $wanted := printf "storage.size=%s,storage.className=%s,podManagementPolicy=%s" .Values.storage.size .Values.storage.className $policy }}
 {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name | dig "metadata" "annotations" "millrace/immutable-values" $wanted }}
 {{- if ne $installed $wanted }}

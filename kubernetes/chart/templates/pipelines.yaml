@@ -1,4 +1,8 @@
 {{- $login := ternary .Values.broker.loginSecret "" (ne .Values.broker.address "") -}}
+{{- $standby := (.Values.standby).enabled -}}
+{{- if and $standby (not (and .Values.broker.address (get (.Values.settings | default dict) "state-store"))) -}}
+{{- fail "The two pods of standby.enabled share only a broker and a state store. Set broker.address, and settings.state-store to s3://BUCKET/PREFIX." -}}
+{{- end -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -28,9 +32,15 @@ metadata:
   name: {{ .Release.Name }}
   {{- include "millrace.metadata" (list . (dict "millrace/immutable-values" (include "millrace.immutableValues" .))) | nindent 2 }}
 spec:
+  {{- if $standby }}
+  replicas: 2 # only the leader is ready, so the Service leads to it
+  updateStrategy: # a rolling update would wait forever for the standby to be ready
+    type: OnDelete
+  {{- else }}
   replicas: 1 # a pipeline runs in one process
+  {{- end }}
   serviceName: {{ .Release.Name }}
-  {{- with .Values.podManagementPolicy }}
+  {{- with include "millrace.podManagementPolicy" . }}
   podManagementPolicy: {{ . }}
   {{- end }}
   selector:
@@ -44,10 +54,24 @@ spec:
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
         checksum/settings: {{ toYaml .Values.settings | sha256sum | quote }} # they are read at the start only
     spec: {{- include "millrace.pod" . | nindent 6 }}
+      {{- if $standby }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{- include "millrace.labels" . | nindent 20 }}
+                    app.kubernetes.io/component: pipelines
+      {{- end }}
       containers:
         - name: millrace
           args:
             - up
+            {{- if $standby }}
+            - --standby
+            {{- end }}
             {{- include "millrace.doors" (list . .Release.Name) | nindent 12 }}
             {{- with .Values.broker.address }}
             - --broker={{ . }}

@@ -159,3 +159,22 @@ tests:
           - exp_labels: { severity: warning, route: stripe }
             exp_annotations:
               summary: "The webhook route stripe has refused its latest requests. Check the table's secret; the log has the reason."
+
+  - name: one leader loses its standby, and another never had one
+    interval: 1m
+    input_series:
+      - series: millrace_leader{instance="a"}
+        values: 1x20
+      - series: millrace_standbys{instance="a"}
+        values: 1x5 0x14
+      - series: millrace_leader{instance="b"}
+        values: 1x20
+      - series: millrace_standbys{instance="b"}
+        values: 0x20
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: MillraceStandbyMissing
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: "Millrace at a no longer has a standby. Start one with 'millrace up --standby'."

@@ -36,6 +36,9 @@ class HelmChartTest {
                     + "dashboards.sales=title: Sales,"
                     + "env[0].name=A,env[0].value=b,storage.className=fast,security.hosts[0]=shop.example.com";
 
+    private static final String PAIR =
+            "--set=standby.enabled=true,broker.address=kafka:9092,settings.state-store=s3://shop/state";
+
     /** Prints the kind of each object, and what is wrong with it. */
     private static final String VALIDATE = """
             (async () => {
@@ -76,6 +79,7 @@ class HelmChartTest {
     @ValueSource(
             strings = {
                 EVERYTHING,
+                PAIR + ",serve.replicas=1",
                 "--set=serve.replicas=1,broker.address=kafka:9092,broker.loginSecret=login",
                 "--set=serve.replicas=1,security.secret=,security.insecure=true"
             })
@@ -113,6 +117,20 @@ class HelmChartTest {
             assertThat(object.at("/metadata/annotations/contact").asText()).isEqualTo("ops");
         });
         assertThat(objects.findValuesAsText("podManagementPolicy")).containsExactly("Parallel");
+    }
+
+    @Test
+    void nothingWaitsForAStandbyToBeReady() throws Exception {
+        JsonNode pair = render(PAIR).findParent("volumeClaimTemplates");
+        assertThat(pair.path("replicas").asInt()).isEqualTo(2);
+        assertThat(pair.path("podManagementPolicy").asText()).isEqualTo("Parallel");
+        assertThat(pair.at("/updateStrategy/type").asText()).isEqualTo("OnDelete");
+        assertThat(pair.findValue("args").toString()).contains("--standby");
+        assertThat(pair.findValue("labelSelector")).isEqualTo(pair.get("selector"));
+        assertThat(helm("template", "chart", "--set=security.secret=s,standby.enabled=true"))
+                .contains("Set broker.address, and settings.state-store");
+        assertThat(helm("template", "chart", PAIR + ",security.secret=s,podManagementPolicy=OrderedReady"))
+                .contains("needs podManagementPolicy=Parallel");
     }
 
     @Test
