@@ -362,9 +362,7 @@ final class UpCommand implements Callable<Integer> {
                 while (!guard.awaitStopped(CHECK_INTERVAL_MILLIS)) {
                     guard.requireAlive();
                     if (leadership.isLost()) {
-                        // The ports close first, because pipelines can take seconds to stop.
-                        sql.close();
-                        serving.close();
+                        closePorts(sql, serving);
                         said.say(null, "This process no longer leads the project. Stopping.");
                         throw Leadership.lost();
                     } else if (kafka.hasFailed()) {
@@ -382,6 +380,12 @@ final class UpCommand implements Callable<Integer> {
                 guard.close();
             }
         }
+    }
+
+    /** Before the pipelines stop, which can take seconds. */
+    private static void closePorts(SqlService sql, Serving serving) {
+        sql.close();
+        serving.close();
     }
 
     /** Nothing may be fetched from the state store or written to the log before this returns. */
