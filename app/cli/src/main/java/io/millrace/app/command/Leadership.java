@@ -76,12 +76,13 @@ final class Leadership implements AutoCloseable {
         return joined != null && joined.isLost();
     }
 
-    static MillraceException lost() {
+    /** @param cause what has failed as a result, such as a step of the start */
+    static MillraceException lost(@Nullable Throwable cause) {
         return new MillraceException(
                 ErrorCode.IN_USE,
                 "Another process has taken over the project, so this one has stopped",
                 "Start it with --standby to wait for that process to fail. Without that option, it takes the project back.",
-                null);
+                cause);
     }
 
     /** Frees the port for the server. The probes answer until then, because fetching the state can take long. */

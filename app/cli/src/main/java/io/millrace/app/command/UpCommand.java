@@ -28,7 +28,6 @@ import io.millrace.app.service.RemotePipelines;
 import io.millrace.app.service.Service;
 import io.millrace.app.verify.Verifications;
 import io.millrace.connect.kafka.ProjectFeeds;
-import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.text.SqlDialect;
@@ -50,7 +49,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -248,8 +246,8 @@ final class UpCommand implements Callable<Integer> {
             }
             try {
                 return run(claim, leadership, service, ready, address, said);
-            } catch (MillraceException | KafkaException e) {
-                throw leadership.isLost() ? Leadership.lost() : e;
+            } catch (RuntimeException e) {
+                throw leadership.isLost() ? Leadership.lost(e) : e;
             }
         }
     }
@@ -362,9 +360,9 @@ final class UpCommand implements Callable<Integer> {
                 while (!guard.awaitStopped(CHECK_INTERVAL_MILLIS)) {
                     guard.requireAlive();
                     if (leadership.isLost()) {
-                        closePorts(sql, serving);
                         said.say(null, "This process no longer leads the project. Stopping.");
-                        throw Leadership.lost();
+                        closePorts(sql, serving);
+                        throw Leadership.lost(null);
                     } else if (kafka.hasFailed()) {
                         return 1;
                     } else if (isStarting && !guard.isStopping() && countStarting(service.statuses()) == 0) {
@@ -384,8 +382,11 @@ final class UpCommand implements Callable<Integer> {
 
     /** Before the pipelines stop, which can take seconds. */
     private static void closePorts(SqlService sql, Serving serving) {
-        sql.close();
-        serving.close();
+        try {
+            serving.close();
+        } finally {
+            sql.close();
+        }
     }
 
     /** Nothing may be fetched from the state store or written to the log before this returns. */

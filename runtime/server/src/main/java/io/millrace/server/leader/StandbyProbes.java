@@ -83,6 +83,7 @@ public final class StandbyProbes implements AutoCloseable {
 
     @Override
     public void close() {
+        server.jettyServer().server().setStopTimeout(0); // a slow client must not delay or fail a takeover
         server.stop();
         listener.close();
     }
