@@ -37,7 +37,10 @@ final class KafkaTerms implements Terms {
         try {
             TransactionDescription found =
                     requests.await(admin.describeTransactions(List.of(id)).description(id));
-            return Optional.of(new Term(found.producerId(), found.producerEpoch()));
+            // The coordinator lists a new id with the epoch -1 until its log has the first one.
+            return found.producerEpoch() < 0
+                    ? Optional.empty()
+                    : Optional.of(new Term(found.producerId(), found.producerEpoch()));
         } catch (TransactionalIdNotFoundException e) {
             return Optional.empty();
         }
