@@ -285,6 +285,13 @@ public final class Member {
         return pending.isEmpty() && (tick >= wanted || isAt(wanted) || obstacle() != null);
     }
 
+    /** Keeps later input out of a tick at which it rests. Otherwise its readers could take different points for that tick. */
+    void seal(long reached) {
+        if (tick >= 0 && tick < reached && reached <= timeline.lastAllowedTick(this) && isAt(reached)) {
+            tick = reached;
+        }
+    }
+
     /** Its epochs so far include only a part of the cut, so its tables are not at a point. */
     public void beginPartial(Cut cut) {
         synchronized (timeline) {

@@ -47,7 +47,7 @@ record Point(
     }
 
     /** Points that differ in these marks may disagree, although their frontiers do not show it. */
-    Set<String> unknownInputs() {
+    static Set<String> unknownInputs(Map<String, Long> frontier) {
         return frontier.keySet().stream()
                 .filter(key -> key.startsWith(UNKNOWN_INPUT))
                 .collect(Collectors.toSet());

@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,21 +46,19 @@ public final class Read {
     /** Whether the tables are written by several pipelines that may have a source in common. */
     public boolean needsPoint() {
         synchronized (timeline) {
-            Set<String> keys = new HashSet<>();
+            List<Map<String, Long>> frontiers = new ArrayList<>();
             Set<String> writers = writers();
+            if (writers.size() < 2) {
+                return false;
+            }
             for (String writer : writers) {
                 Point last = timeline.history(writer).last();
-                if (last == null || !last.unknownInputs().isEmpty()) {
-                    return writers.size() > 1;
-                }
-                Set<String> own =
-                        last.frontier().keySet().stream().map(Point::plainKeyOf).collect(Collectors.toSet());
-                if (!Collections.disjoint(keys, own)) {
+                if (last == null) {
                     return true;
                 }
-                keys.addAll(own);
+                frontiers.add(last.frontier());
             }
-            return false;
+            return Frontiers.overlap(frontiers);
         }
     }
 
@@ -239,7 +236,7 @@ public final class Read {
             Set<String> behind = part.pipelines();
             return await(() -> Collections.disjoint(awaited, behind), System.nanoTime() + timeout.toNanos())
                     && captured.keySet().containsAll(part.writers())
-                    && (part.writers().size() < 2 || haveAgreed(part.writers()));
+                    && haveAgreed(part.writers());
         }
     }
 
@@ -250,16 +247,17 @@ public final class Read {
     }
 
     private boolean haveAgreed(Set<String> writers) {
-        Map<String, Long> all = new HashMap<>();
-        List<Point> points = writers.stream()
-                .map(writer -> Objects.requireNonNull(captured.get(writer)))
-                .toList();
-        return points.stream().map(Point::unknownInputs).distinct().count() == 1
-                && points.stream()
-                        .flatMap(point -> point.frontier().entrySet().stream())
-                        .allMatch(entry -> entry.getValue()
-                                .equals(all.computeIfAbsent(
-                                        Point.plainKeyOf(entry.getKey()), first -> entry.getValue())));
+        return Frontiers.agree(writers.stream()
+                .map(writer -> Objects.requireNonNull(captured.get(writer)).frontier())
+                .toList());
+    }
+
+    /** After {@link #awaitPoint}: where a table was at that point; null if it did not get there. */
+    public @Nullable TablePoint pointOf(String topic) {
+        synchronized (timeline) {
+            String writer = timeline.writerOf(topic);
+            return writer == null ? null : TablePoint.of(captured.get(writer), topic);
+        }
     }
 
     /** One attempt of {@link Timeline#drain}. */
@@ -331,6 +329,7 @@ public final class Read {
                 awaited.remove(pipeline);
                 capture(pipeline, history);
                 if (member != null) {
+                    member.seal(tick);
                     if (freezing.contains(pipeline)) {
                         member.setFrozen(true);
                     }

@@ -174,6 +174,12 @@ public final class Timeline {
         return writer != null && history(writer).last() == null ? writer : null;
     }
 
+    /** The last point of a table; null if it has none. */
+    public synchronized @Nullable TablePoint lastPoint(String topic) {
+        String writer = writerOf(topic);
+        return writer == null ? null : TablePoint.of(history(writer).last(), topic);
+    }
+
     /** Whether a table is being rebuilt from more input than one epoch can hold, so that its rows belong to no point. */
     public synchronized boolean isBetweenPoints(String topic) {
         String writer = writers.get(topic);

@@ -105,6 +105,29 @@ class TimelineTest {
     }
 
     @Test
+    void inputThatArrivesDuringAReadBelongsToALaterTick() throws InterruptedException {
+        ends.put("a", 0L);
+        Pipeline writer = new Pipeline("writer", List.of("a"));
+        Pipeline fast = new Pipeline("fast", List.of("writer"));
+        Pipeline slow = new Pipeline("slow", List.of("writer"));
+        List<Pipeline> all = List.of(writer, fast, slow);
+        all.forEach(pipeline -> pipelines.put(pipeline.name, pipeline));
+        restartAll();
+        all.forEach(Pipeline::settle);
+        ends.put("a", 1L);
+        writer.settle();
+        fast.settle();
+
+        Set<String> views = Set.of("fast", "slow");
+        Read read = timeline.read(views);
+        read.reserve((topic, offsets) -> {});
+        ends.put("a", 2L);
+        writer.settle();
+        slow.settle();
+        assertThat(read.awaitReserved(views, Duration.ZERO)).isTrue();
+    }
+
+    @Test
     void aJobWhoseInputIsUnknownAgreesOnlyWithItself() throws InterruptedException {
         Map<String, RemoteWriters> jobs = new HashMap<>();
         for (String table : List.of("x1", "x2", "y1", "y2")) {
