@@ -112,7 +112,7 @@ class RowPoliciesTest {
                         .get();
                 producer.send(TableCatalog.entry(table, null)).get();
             }
-            Publisher publisher = new Publisher(broker.bootstrapServers(), null, List::of, () -> policies);
+            Publisher publisher = new Publisher(broker.bootstrapServers(), null, () -> null, () -> policies);
             try (publisher) {
                 RunningFolder.until("the entry has policies", () -> Json.parse(CompactedTopic.latest(
                                         clients, TableCatalog.TOPIC, "old".getBytes(StandardCharsets.UTF_8))

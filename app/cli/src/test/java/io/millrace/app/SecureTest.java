@@ -299,6 +299,9 @@ class SecureTest {
                     "the table is served apart",
                     () -> answer(api + "tables/levels/7", "").body().contains("\"times\":1"));
             Await.until(
+                    "a replica that cannot ask the leader names the missing right",
+                    () -> answer(api + "tables/levels?wait=true", "").body().contains("lacks the right to write"));
+            Await.until(
                     "the dead letter is there",
                     () -> answer(api + "dead-letters", "").body().contains("high water"));
             assertThat(answer(found("Schema registry: (\\S+)", far.err()) + "/subjects", "")

@@ -43,15 +43,22 @@ public final class TypeStatements {
 
     /** The types of a project, without those whose definitions have errors. */
     public static UserTypes of(Definitions definitions) {
-        List<Definitions.Definition> pending = new ArrayList<>(definitions.all());
-        pending.removeIf(definition -> !covers(definition.create()));
+        return of(definitions.all().stream()
+                .filter(definition -> covers(definition.create()))
+                .map(Definitions.Definition::statements)
+                .toList());
+    }
+
+    /** The same from the statements of each type. */
+    static UserTypes of(List<List<SqlStatement>> definitions) {
+        List<List<SqlStatement>> pending = new ArrayList<>(definitions);
         UserTypes types = UserTypes.NONE;
         // A domain can precede its base type.
         for (int known = -1; known < types.byName().size(); ) {
             known = types.byName().size();
-            for (Definitions.Definition definition : List.copyOf(pending)) {
+            for (List<SqlStatement> definition : List.copyOf(pending)) {
                 try {
-                    for (SqlStatement statement : definition.statements()) {
+                    for (SqlStatement statement : definition) {
                         types = apply(types, statement);
                     }
                     pending.remove(definition);

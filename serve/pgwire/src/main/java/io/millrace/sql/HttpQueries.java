@@ -85,7 +85,7 @@ final class HttpQueries implements SqlQueries {
             throw new SqlFailure(SqlState.SYNTAX, "a request has one statement, not " + statements.size());
         }
         Settings settings = Settings.of("millrace")
-                .in(project)
+                .in(project, database.relations())
                 .with("statement_timeout", TIMEOUT)
                 .with(Settings.READ_YOUR_WRITES, query.includeAcknowledged() ? "on" : "off");
         if (query.searchPath() != null) {

@@ -31,8 +31,23 @@ public final class SqlEndpoint implements AutoCloseable {
             Predicate<Socket> isFromHere,
             @Nullable ProjectEdits edits,
             @Nullable BrokerAcls acls) {
-        this.database =
-                new DuckDatabase(tables, memoryBytes, edits == null ? ProjectRelations.NONE : edits.relations());
+        this(
+                address,
+                tables,
+                new DuckDatabase(tables, memoryBytes, edits == null ? ProjectRelations.NONE : edits.relations()),
+                isFromHere,
+                edits,
+                acls);
+    }
+
+    private SqlEndpoint(
+            HttpAddress address,
+            ServedTables tables,
+            DuckDatabase database,
+            Predicate<Socket> isFromHere,
+            @Nullable ProjectEdits edits,
+            @Nullable BrokerAcls acls) {
+        this.database = database;
         tables.setIndexCompiler(new IndexTerms(database.relations()::definitions));
         this.server = new WireServer(address, tables, database, isFromHere, edits, acls);
         this.queries = new HttpQueries(tables, database, edits);
@@ -57,6 +72,18 @@ public final class SqlEndpoint implements AutoCloseable {
                 ContainerMemory.ofProcess().queryBytes(),
                 socket -> address.trusts(socket.getInetAddress()),
                 edits,
+                acls);
+    }
+
+    /** For a replica, whose clients can only read. */
+    public static SqlEndpoint openReadOnly(
+            HttpAddress address, ServedTables tables, ProjectRelations relations, BrokerAcls acls) {
+        return new SqlEndpoint(
+                address,
+                tables,
+                new DuckDatabase(tables, ContainerMemory.ofProcess().queryBytes(), relations),
+                socket -> address.trusts(socket.getInetAddress()),
+                null,
                 acls);
     }
 

@@ -8,14 +8,16 @@ import io.millrace.app.service.FolderClaim;
 import io.millrace.app.service.Publisher;
 import io.millrace.serve.ServeOptions;
 import io.millrace.serve.http.HttpAddress;
-import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.table.RowPolicies;
+import io.millrace.server.replica.Replica;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,29 +77,31 @@ final class ServeCommand implements Callable<Integer> {
         Terminal terminal = new Terminal();
         HttpAddress address = page.address(HERE);
         String brokers = login.brokers(bootstrapServers).orElseGet(() -> FolderClaim.broker(HERE));
-        try (Publisher publisher = new Publisher(brokers, null, List::of, () -> RowPolicies.NONE);
+        AtomicReference<@Nullable Replica> loaded = new AtomicReference<>();
+        try (Publisher publisher = new Publisher(brokers, null, () -> null, () -> RowPolicies.NONE);
                 Serving serving = Serving.prepare(
                         ServeOptions.of(brokers).withAddress(address).withTableFolder(tableFolder()),
                         List::of,
-                        PipelineControl.NONE)) {
-            serving.showTypes(clientTypes.value, () -> null);
+                        PipelineControl.ofReplica(() -> Optional.ofNullable(loaded.get())
+                                .map(Replica::problem)
+                                .orElse(null)));
+                Replica replica = new Replica(brokers, serving.tables(), serving.followCatalog(), clientTypes.value)) {
             // Before the port opens: a reader must not be told that a table does not exist.
-            TableCatalog catalog = serving.followCatalog();
-            catalog.current().get();
-            catalog.apply();
+            replica.load();
+            loaded.set(replica);
             if (registry != null) {
                 serving.showSchemas(registry.toString());
             }
             serving.listen(address, terminal);
-            try (SqlService sql = sqlPort.open(address, serving, terminal);
-                    ShutdownGuard guard = ShutdownGuard.closing(List.of(sql, serving, publisher))) {
+            try (SqlService sql = sqlPort.openReadOnly(address, serving, replica.relations(), terminal);
+                    ShutdownGuard guard = ShutdownGuard.closing(List.of(sql, replica, serving, publisher))) {
                 terminal.say("Broker: " + brokers + "   Page and API: " + serving.url() + "   SQL: " + sql.url()
                         + "   Tables: " + serving.tables().names().size() + "   Ctrl-C stops.");
                 page.forOthers(HERE, serving.url())
                         .ifPresent(url -> terminal.say("Other machines can reach " + url + "."));
                 while (!guard.awaitStopped(LOOK_MILLIS)) {
                     guard.requireAlive();
-                    catalog.apply();
+                    replica.update();
                 }
             }
         }

@@ -5,6 +5,7 @@ import io.millrace.app.pipeline.SqlService;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.table.ProjectRelations;
 import picocli.CommandLine.Option;
 
 /** Where clients of PostgreSQL read the served tables. */
@@ -20,6 +21,11 @@ final class SqlPortOptions {
     /** Where the page listens, SQL does too, for the same users. */
     SqlService open(HttpAddress page, Serving serving, Terminal terminal) {
         return SqlService.start(page.withPort(port), serving, terminal);
+    }
+
+    /** The same for a replica. */
+    SqlService openReadOnly(HttpAddress page, Serving serving, ProjectRelations relations, Terminal terminal) {
+        return SqlService.startReadOnly(page.withPort(port), serving, relations, terminal);
     }
 
     /** The same for the process that runs a project, whose clients can change it. */

@@ -2,7 +2,7 @@ package io.millrace.planner.catalog;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.ReadDefinitions;
+import io.millrace.planner.ProjectDefinitions;
 import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.names.Directive;
 import io.millrace.planner.names.ProjectNames;
@@ -49,7 +49,7 @@ public final class ProjectCatalog {
     private final ProjectNames names;
     private final Definitions definitions = new Definitions();
     private final List<Pipeline> pipelines;
-    private @Nullable ReadDefinitions forReads;
+    private @Nullable ProjectDefinitions forReads;
     private final Map<String, Pipeline> byName = new HashMap<>();
 
     /** By the name of a table, those of the pipelines that fill it. */
@@ -172,9 +172,9 @@ public final class ProjectCatalog {
         return names;
     }
 
-    public synchronized ReadDefinitions forReads() {
+    public synchronized ProjectDefinitions forReads() {
         if (forReads == null) {
-            forReads = new ReadDefinitions(
+            forReads = new ProjectDefinitions(
                     definitions,
                     files.stream()
                             .flatMap(file -> file.statements().stream())

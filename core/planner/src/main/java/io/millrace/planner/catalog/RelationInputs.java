@@ -29,6 +29,17 @@ public final class RelationInputs {
                 .forEach(table -> add(ofAll, table));
     }
 
+    /** From the results of {@link #direct}. */
+    public RelationInputs(Map<String, Set<String>> ofViews, Map<String, Set<String>> ofAll) {
+        this.ofViews.putAll(ofViews);
+        this.ofAll.putAll(ofAll);
+    }
+
+    /** Those that the statements of one relation name. */
+    public Set<String> direct(String name) {
+        return Set.copyOf(ofAll.getOrDefault(name, Set.of()));
+    }
+
     private static void add(Map<String, Set<String>> inputs, StatementNames.Mention result) {
         Set<String> names = inputs.computeIfAbsent(result.name().text(), first -> new HashSet<>());
         StatementNames.used(result.statement()).stream()

@@ -4,6 +4,7 @@ import io.millrace.serve.http.HttpAddress;
 import io.millrace.sql.MomentQueries;
 import io.millrace.sql.SqlEndpoint;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.table.ProjectRelations;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,20 @@ public final class SqlService implements AutoCloseable {
     /** @param edits what clients of the port can change; null for nothing */
     public static SqlService start(
             HttpAddress address, Serving serving, @Nullable ProjectEdits edits, Terminal terminal) {
-        SqlEndpoint endpoint = SqlEndpoint.open(address, serving.tables(), edits, serving.acls());
+        return of(SqlEndpoint.open(address, serving.tables(), edits, serving.acls()), address, serving, terminal);
+    }
+
+    /** For a replica, whose clients can only read. */
+    public static SqlService startReadOnly(
+            HttpAddress address, Serving serving, ProjectRelations relations, Terminal terminal) {
+        return of(
+                SqlEndpoint.openReadOnly(address, serving.tables(), relations, serving.acls()),
+                address,
+                serving,
+                terminal);
+    }
+
+    private static SqlService of(SqlEndpoint endpoint, HttpAddress address, Serving serving, Terminal terminal) {
         serving.answerSql(endpoint.queries());
         if (address.port() != 0 && address.port() != endpoint.port()) {
             terminal.say("Port " + address.port() + " is taken; SQL is on port " + endpoint.port() + " instead.");

@@ -104,7 +104,7 @@ final class DefinedRelations implements ProjectRelations {
                         new RelationInputs(catalog)));
     }
 
-    private static List<Relation> relationsOf(ProjectCatalog catalog) {
+    static List<Relation> relationsOf(ProjectCatalog catalog) {
         Map<String, Relation> byName = new TreeMap<>();
         for (Definition definition : catalog.definitions().relations()) {
             Kind kind = kindOf(definition);
@@ -170,7 +170,7 @@ final class DefinedRelations implements ProjectRelations {
         }
         if (!isRead && !now.columns().containsKey(name)) {
             // An import can have thousands of tables that no pipeline reads.
-            List<TableColumn> declared = definitions().declaredColumns(name).stream()
+            List<TableColumn> declared = now.catalog().forReads().declaredColumns(name).stream()
                     .map(column -> new TableColumn(column.getKey(), column.getValue()))
                     .toList();
             if (!declared.isEmpty()) {
@@ -226,7 +226,7 @@ final class DefinedRelations implements ProjectRelations {
         return now == null ? Set.of() : now.inputs().of(names, alsoOfMaterialized);
     }
 
-    private static TableDescriptor descriptor(String name, PlannedTable table) {
+    static TableDescriptor descriptor(String name, PlannedTable table) {
         return TableDescriptor.appendOnly(
                 name,
                 table.columns().stream()

@@ -1,9 +1,9 @@
 package io.millrace.app.service;
 
-import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.engine.align.Read;
+import io.millrace.engine.align.TablePoint;
 import io.millrace.engine.align.Timeline;
 import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
@@ -12,6 +12,8 @@ import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.server.image.ReadRules;
+import io.millrace.server.image.TableCondition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,20 +27,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Has each statement read a project's tables at one point of their sources, and warns where it cannot or a table is stale. */
 final class ProjectReads implements ReadPoints {
-    static final Duration POINT_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration ACKNOWLEDGED_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration POINT_TIMEOUT = ReadRules.POINT_TIMEOUT;
 
     /** A job delivers only at its checkpoints. */
     private static final Duration ACKNOWLEDGED_TIMEOUT_OF_JOBS = Duration.ofSeconds(30);
-
-    /** How long the start of a transaction waits for acknowledged events in tables that it may never read. */
-    private static final Duration UNREAD_TIMEOUT = Duration.ofMillis(500);
 
     private static final long RETRY_MILLIS = 20;
 
@@ -66,16 +63,11 @@ final class ProjectReads implements ReadPoints {
         tables.forEach(table -> byTopic.put(table.descriptor().topic(), table));
         Read read = timeline.read(byTopic.keySet());
         try {
-            Duration limit =
-                    includeAcknowledged && read.hasRemoteWriter() ? ACKNOWLEDGED_TIMEOUT_OF_JOBS : ACKNOWLEDGED_TIMEOUT;
+            Duration limit = includeAcknowledged && read.hasRemoteWriter()
+                    ? ACKNOWLEDGED_TIMEOUT_OF_JOBS
+                    : ReadRules.ACKNOWLEDGED_TIMEOUT;
             if (includeAcknowledged && !read.awaitAcknowledged(limit)) {
-                throw new MillraceException(
-                        ErrorCode.UNAVAILABLE,
-                        names(tables) + " did not include all acknowledged events within "
-                                + limit.toSeconds() + " seconds. "
-                                + String.join(" ", warnings(tables)),
-                        "See 'millrace status', or read without waiting.",
-                        null);
+                throw ReadRules.notAcknowledged(tables, limit, warnings(tables));
             }
             List<String> warnings = warnings(tables);
             // A point is also the fastest way to learn that the tables have applied what their pipelines committed.
@@ -103,13 +95,11 @@ final class ProjectReads implements ReadPoints {
     }
 
     static MillraceException interrupted(InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new MillraceException(ErrorCode.UNAVAILABLE, "The read was interrupted", null, cause);
+        return ReadRules.interrupted(cause);
     }
 
     static String disagreeing(List<ServedTable> tables) {
-        return names(tables)
-                + " could not be read at the same point of their sources, because a pipeline is behind or does not run. Their rows may not agree.";
+        return ReadRules.disagreeing(tables);
     }
 
     @Override
@@ -135,7 +125,8 @@ final class ProjectReads implements ReadPoints {
                 List<ServedTable> others = all.stream()
                         .filter(table -> !first.contains(table) && !behind.contains(table))
                         .toList();
-                boolean areCurrent = timeline.read(ReservedPoint.topics(others)).awaitAcknowledged(UNREAD_TIMEOUT);
+                boolean areCurrent =
+                        timeline.read(ReservedPoint.topics(others)).awaitAcknowledged(ReadRules.UNREAD_TIMEOUT);
                 for (ServedTable table : areCurrent ? List.<ServedTable>of() : others) {
                     if (!timeline.read(Set.of(table.descriptor().topic())).awaitAcknowledged(Duration.ZERO)) {
                         behind.add(table);
@@ -147,11 +138,7 @@ final class ProjectReads implements ReadPoints {
         }
         return new ReservedPoint(timeline, served, all, tables -> Stream.concat(
                         warnings(tables).stream(),
-                        tables.stream()
-                                .filter(behind::contains)
-                                .map(
-                                        table -> names(List.of(table))
-                                                + " may lack events that were acknowledged before this transaction. To wait for them, read it in the first statement."))
+                        tables.stream().filter(behind::contains).map(ReadRules::notAwaited))
                 .toList());
     }
 
@@ -202,16 +189,12 @@ final class ProjectReads implements ReadPoints {
     }
 
     static Map<Integer, Long> byPartition(LogEnds ends) {
-        Map<Integer, Long> offsets = new HashMap<>();
-        ends.positions()
-                .forEach(
-                        (split, end) -> offsets.put(Integer.valueOf(split.substring(split.lastIndexOf('-') + 1)), end));
-        return offsets;
+        return TablePoint.byPartition(ends);
     }
 
     @Override
     public List<String> staleness(TableDescriptor table) {
-        return tableWarnings.of(table);
+        return TableCondition.warnings(table.name(), tableWarnings.of(table));
     }
 
     @Override
@@ -229,22 +212,9 @@ final class ProjectReads implements ReadPoints {
     private List<String> betweenPoints(List<ServedTable> tables) {
         List<String> warnings = new ArrayList<>();
         for (ServedTable table : tables) {
-            if (timeline.isBetweenPoints(table.descriptor().topic())) {
-                warnings.add("Table " + table.descriptor().name()
-                        + " is catching up with more input than fits into one epoch. Until it has, its rows may mix"
-                        + " different points of its inputs.");
-            } else if (timeline.mixesPoints(table.descriptor().topic())) {
-                warnings.add("Table " + table.descriptor().name()
-                        + " combines a table of a Flink job with other rows from the same source, and they are"
-                        + " at different points of it. Deploy all its inputs in one job to keep them at one point.");
-            }
+            warnings.addAll(
+                    TableCondition.warnings(table.descriptor().name(), tableWarnings.ofPoint(table.descriptor())));
         }
         return warnings;
-    }
-
-    private static String names(List<ServedTable> tables) {
-        return tables.stream()
-                .map(table -> table.descriptor().name())
-                .collect(Collectors.joining(", ", tables.size() == 1 ? "Table " : "Tables ", ""));
     }
 }

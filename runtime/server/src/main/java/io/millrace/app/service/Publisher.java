@@ -8,19 +8,18 @@ import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
-import io.millrace.kafka.ServedIndex;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.table.RowPolicies;
-import io.millrace.serve.table.ServedTable;
-import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.image.ImageLog;
+import io.millrace.server.image.ImagePublisher;
+import io.millrace.server.image.ImageSource;
+import io.millrace.server.image.ReadImage;
+import io.millrace.server.image.TableEntries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -28,8 +27,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -41,8 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells others through the log, in the background: who has changed what ({@link Audit}), and which tables there are to serve
- * ({@link TableCatalog}). Both change seldom, so it has no connection in between.
+ * Writes to the log in the background: who has changed what ({@link Audit}), and for replicas the project's {@link ReadImage}.
  */
 public final class Publisher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
@@ -58,29 +54,32 @@ public final class Publisher implements AutoCloseable {
     private final String bootstrapServers;
     private final AuditSpool spool;
     private final boolean isSpoolTemporary;
-    private final Supplier<List<ServedTable>> tables;
+    private final Supplier<@Nullable ImageSource> source;
     private final Supplier<RowPolicies> policies;
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     // The thread's own.
-    private List<ServedTable> published = List.of();
-    private RowPolicies publishedPolicies = RowPolicies.NONE;
-    private Map<String, List<ServedIndex>> publishedIndexes = Map.of();
-    private boolean isFailureTold;
+    private final TableEntries entries = new TableEntries(this::readEntries, changes -> write(CATALOG, changes));
+    private final Set<String> failing = new HashSet<>();
+    private @Nullable ImagePublisher images;
+
+    private interface Write {
+        void run() throws IOException, InterruptedException;
+    }
 
     public Publisher(String bootstrapServers, @Nullable Path project, Service service, Supplier<RowPolicies> policies) {
-        this(bootstrapServers, project, service::writtenTables, policies);
+        this(bootstrapServers, project, service::image, policies);
     }
 
     /**
      * @param project in whose folder entries wait; null: in a temporary one
-     * @param tables those that are written now
+     * @param source gives null while no project runs here
      */
     public Publisher(
             String bootstrapServers,
             @Nullable Path project,
-            Supplier<List<ServedTable>> tables,
+            Supplier<@Nullable ImageSource> source,
             Supplier<RowPolicies> policies) {
         this.policies = policies;
         this.bootstrapServers = bootstrapServers;
@@ -88,7 +87,7 @@ public final class Publisher implements AutoCloseable {
                 ? new AuditSpool(Path.of(System.getProperty("java.io.tmpdir"), "millrace-audit-" + UUID.randomUUID()))
                 : AuditSpool.of(project);
         this.isSpoolTemporary = project == null;
-        this.tables = tables;
+        this.source = source;
         Audit.recordTo(spool);
         this.thread = Threads.daemon("publisher", liveness.vital(this::run));
         thread.start();
@@ -100,77 +99,91 @@ public final class Publisher implements AutoCloseable {
                 publish();
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            // It is being closed.
+        } finally {
+            Thread.interrupted(); // Kafka's clients do not close on an interrupted thread
+            closeImages();
         }
     }
 
-    private void publish() {
+    private void publish() throws InterruptedException {
+        ImageSource project = source.get();
+        if (project == null) {
+            closeImages();
+        } else {
+            attempt(TableCatalog.TOPIC, () -> publishImage(project));
+        }
+        attempt(
+                "the policies in " + TableCatalog.TOPIC,
+                () -> entries.protectInherited(policies.get().byTable()));
+        attempt(
+                Audit.TOPIC,
+                () -> spool.drain(lines -> write(
+                        AUDIT,
+                        lines.stream()
+                                .map(line -> new ProducerRecord<String, String>(Audit.TOPIC, line))
+                                .toList())));
+    }
+
+    /** A new table comes after its types and its status. Tables and policies are also published if the image's topic cannot be written. */
+    private void publishImage(ImageSource project) throws InterruptedException {
+        ReadImage image = project.capture();
+        if (image == null) {
+            return;
+        }
+        // A project without served tables need not have the rights to these topics.
+        if (images != null || !image.tables().isEmpty()) {
+            attempt(ImageLog.IMAGES, () -> {
+                if (images == null) {
+                    images = new ImagePublisher(clients(), project);
+                }
+                images.publish(image);
+            });
+        }
+        if (failing.contains(ImageLog.IMAGES)) {
+            closeImages();
+        }
+        entries.update(project.projectId(), image.tables());
+        ImagePublisher open = images;
+        if (open != null) {
+            attempt(ImageLog.IMAGES, () -> open.confirm(image));
+            if (failing.contains(ImageLog.IMAGES)) {
+                closeImages();
+            }
+        }
+        Set<String> retained = image.retained();
+        if (retained != null) {
+            entries.removeInherited(project.projectId(), retained);
+        }
+    }
+
+    /** Logs only the first of a series of failures. */
+    private void attempt(String destination, Write write) throws InterruptedException {
         try {
-            publishTables();
-            spool.drain(entries -> write(
-                    AUDIT,
-                    entries.stream()
-                            .map(entry -> new ProducerRecord<String, String>(Audit.TOPIC, entry))
-                            .toList()));
-            isFailureTold = false;
+            write.run();
+            failing.remove(destination);
         } catch (IOException | RuntimeException e) {
-            if (!isFailureTold && closed.getCount() > 0) {
-                LOG.warn("Entries for {} and {} have to wait: {}", Audit.TOPIC, TableCatalog.TOPIC, e.getMessage());
+            if (failing.add(destination) && closed.getCount() > 0) {
+                LOG.warn("Entries for {} have to wait: {}", destination, e.getMessage());
             }
-            isFailureTold = true;
         }
     }
 
-    /** A table that was reset is another one of the same name: it goes, and comes again. */
-    private void publishTables() {
-        List<ServedTable> now = tables.get();
-        RowPolicies current = policies.get();
-        List<ProducerRecord<String, String>> changes = new ArrayList<>();
-        published.stream()
-                .filter(table -> !now.contains(table))
-                .forEach(table -> changes.add(TableCatalog.removal(table.descriptor())));
-        Map<String, List<ServedIndex>> indexes = new HashMap<>();
-        for (ServedTable table : now) {
-            String name = table.descriptor().name();
-            List<ServedIndex> created = table.indexes().created();
-            indexes.put(name, created);
-            if (!published.contains(table)
-                    || !created.equals(publishedIndexes.get(name))
-                    || !Objects.equals(
-                            current.byTable().get(name),
-                            publishedPolicies.byTable().get(name))) {
-                changes.add(
-                        TableCatalog.entry(table.descriptor(), current.byTable().get(name), created));
-            }
+    private void closeImages() {
+        if (images != null) {
+            images.close();
+            images = null;
         }
-        if (!current.byTable().equals(publishedPolicies.byTable())) {
-            // A table that has left the project, together with its policies, must not become readable by that.
-            inherited(now).stream()
-                    .filter(table -> current.byTable().containsKey(table.name()))
-                    .forEach(table -> changes.add(
-                            TableCatalog.entry(table, current.byTable().get(table.name()))));
-        }
-        if (!changes.isEmpty()) {
-            write(CATALOG, changes);
-        }
-        published = now;
-        publishedIndexes = indexes;
-        publishedPolicies = current;
     }
 
-    /** The tables that only an earlier process has published, such as those of a pipeline that cannot start. Replicas still serve them. */
-    private List<TableDescriptor> inherited(List<ServedTable> now) {
+    private KafkaClients clients() {
+        return KafkaClients.of(bootstrapServers, "millrace-publisher");
+    }
+
+    private List<TableCatalog.Entry> readEntries() {
         try (Topics topics = new Topics(bootstrapServers, ANSWER)) {
-            if (!topics.list().contains(TableCatalog.TOPIC)) {
-                return List.of();
-            }
+            return topics.list().contains(TableCatalog.TOPIC) ? TableCatalog.entries(clients()) : List.of();
         }
-        Set<String> own = Stream.concat(now.stream(), published.stream())
-                .map(table -> table.descriptor().name())
-                .collect(Collectors.toSet());
-        return TableCatalog.read(KafkaClients.of(bootstrapServers, "millrace-publisher")).stream()
-                .filter(table -> !own.contains(table.name()))
-                .toList();
     }
 
     private void write(TopicSpec topic, List<ProducerRecord<String, String>> events) {
@@ -179,8 +192,8 @@ public final class Publisher implements AutoCloseable {
                 topics.create(topic);
             }
         }
-        Producer<String, String> producer = KafkaClients.of(bootstrapServers, "millrace-publisher")
-                .producer(ProducerProfile.BULK, new StringSerializer(), new StringSerializer());
+        Producer<String, String> producer =
+                clients().producer(ProducerProfile.BULK, new StringSerializer(), new StringSerializer());
         try {
             for (Future<RecordMetadata> sent :
                     events.stream().map(producer::send).toList()) {

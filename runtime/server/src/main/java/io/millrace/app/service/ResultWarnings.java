@@ -1,11 +1,13 @@
 package io.millrace.app.service;
 
+import io.millrace.data.Secrets;
 import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.image.TableCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,36 +19,33 @@ import java.util.Map;
  */
 record ResultWarnings(TableDescriptor table, PlannedScript script, Timeline timeline) {
     /** @param counts the rows that an error leaves out, by table */
-    List<String> leftOut(String pipeline, Map<String, Long> counts) {
-        List<String> warnings = new ArrayList<>();
+    List<TableCondition> leftOut(String pipeline, Map<String, Long> counts) {
+        List<TableCondition> conditions = new ArrayList<>();
         for (PlannedTable written : counts.isEmpty() ? List.<PlannedTable>of() : contributing()) {
             Long count = counts.get(written.name());
             if (count != null) {
-                warnings.add("Table " + table.name() + " is incomplete: a failure leaves " + count
-                        + (count == 1 ? " row" : " rows") + " out" + (isOwn(written) ? "" : " of " + written.name())
-                        + ". The dead letters of pipeline " + pipeline + " have the reason.");
+                conditions.add(new TableCondition.RowsLeftOut(pipeline, count, isOwn(written) ? null : written.name()));
             }
         }
-        return warnings;
+        return conditions;
     }
 
     /** @param caveats see {@link io.millrace.dataflow.Source#caveats} */
-    List<String> differences(List<String> caveats) {
+    List<TableCondition> differences(List<String> caveats) {
         return caveats.isEmpty() || !script.sql().contains(SqlDialect.MARK)
                 ? List.of()
                 : caveats.stream()
-                        .map(caveat -> "Table " + table.name() + " may differ from PostgreSQL's answer: " + caveat)
+                        .<TableCondition>map(caveat -> new TableCondition.DiffersFromPostgres(Secrets.hide(caveat)))
                         .toList();
     }
 
-    List<String> frozenClocks() {
+    List<TableCondition> frozenClocks() {
         return script.warnings().isEmpty()
                 ? List.of()
                 : contributing().stream()
                         .filter(written -> hasFrozenClock(script, written.name()))
-                        .map(written -> "Table " + table.name() + " does not follow the clock: "
-                                + (isOwn(written) ? "its query" : written.name())
-                                + " reads the time only when a row changes. See 'millrace check'.")
+                        .<TableCondition>map(
+                                written -> new TableCondition.FrozenClock(isOwn(written) ? null : written.name()))
                         .toList();
     }
 

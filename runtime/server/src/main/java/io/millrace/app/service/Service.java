@@ -13,14 +13,16 @@ import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.serve.pipeline.ChangeControl;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
-import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.server.catalog.CatalogStore;
 import io.millrace.server.catalog.storage.FolderCopy;
 import io.millrace.server.catalog.storage.KafkaCatalogLog;
+import io.millrace.server.image.ImageSource;
+import io.millrace.server.image.ProjectId;
 import io.millrace.sql.MomentQueries;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.Sequences;
+import io.millrace.sql.exec.IndexTerms;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -39,7 +41,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.server.authorizer.Action;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,8 @@ public final class Service implements PipelineControl, AutoCloseable {
     private final RemotePipelines elsewhere;
     private final Map<String, Supervisor> supervisors = new ConcurrentSkipListMap<>();
 
-    private volatile Supplier<List<ServedTable>> written = List::of;
+    private volatile @Nullable ImageSource image;
+    private boolean isDialectStrict;
     private PipelineAlerts alerts = PipelineAlerts.none();
     private AccessControl access = AccessControl.NONE;
     private boolean waitsForApply;
@@ -141,6 +143,7 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     /** What SQL clients can change, once it has started. */
     public ProjectEdits edits(boolean allowsAnonymousDdl, boolean allowsPython, boolean hasStrictDialect) {
+        isDialectStrict = hasStrictDialect;
         return new ProjectEdits() {
             @Override
             public EditableTable table(String name) {
@@ -229,9 +232,10 @@ public final class Service implements PipelineControl, AutoCloseable {
         return now;
     }
 
-    /** The served tables that its pipelines write. */
-    public List<ServedTable> writtenTables() {
-        return written.get();
+    /** What replicas are told; null before the start, and after the end. */
+    @Nullable
+    ImageSource image() {
+        return isClosed ? null : image;
     }
 
     private void start(ProjectPipelineFactory factory) throws InterruptedException {
@@ -239,7 +243,7 @@ public final class Service implements PipelineControl, AutoCloseable {
         PipelineStates states = project.states();
         SqlFolder.require(project.folder());
         states.recover();
-        written = factory::written;
+
         factory.policies().lead(access, new RunningSql(factory, supervisors::get));
         CommitLog.at(project.bootstrapServers())
                 .ifPresent(log -> log.keepEveryChange(
@@ -261,6 +265,9 @@ public final class Service implements PipelineControl, AutoCloseable {
             return;
         }
         control.recover(log, settings.keptFiles());
+        // Editable tables open before clients see any definitions, and their indexes can call SQL functions.
+        factory.servedTables()
+                .setIndexCompiler(new IndexTerms(() -> factory.plans().catalog().forReads()));
         List<ProjectWatcher.Change> all = control.load(alerts);
 
         StateExpiry expiry = new StateExpiry(
@@ -279,7 +286,23 @@ public final class Service implements PipelineControl, AutoCloseable {
                         factory, elsewhere, expiry, (name, given) -> order(name, its -> changing(its, given))));
         control.start(all, expiry, this::statuses);
         startup.waitsFor(supervisors.keySet(), name -> isStarting(name) && !factory.servesTablesOf(name));
+        image = new LeaderImage(
+                projectId(project, log),
+                factory,
+                new TableWarnings(factory.graph(), supervisors::get, elsewhere),
+                () -> startup() != null,
+                isDialectStrict);
         checks = new ProjectChecks(factory, this::statuses, elsewhere);
+    }
+
+    /** The catalog's id is the same on all machines, but only a state store keeps it from the first start on. */
+    private String projectId(Project project, KafkaCatalogLog log) {
+        if (project.ownsLog()) {
+            return ProjectId.OF_EMBEDDED_BROKER;
+        }
+        return settings.isShared()
+                ? log.id()
+                : ProjectId.in(project.states().root().resolveSibling(""));
     }
 
     private CompletableFuture<Void> changing(

@@ -5,8 +5,7 @@ import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.table.TableDescriptor;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import io.millrace.server.image.TableCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the readers of a table what is wrong with the pipelines behind it, whether they run here or in a job. Thread-safe. */
+/** Finds the conditions of a table, for reads here and for replicas: what is wrong with the pipelines behind it, whether they run here or in a job. Thread-safe. */
 final class TableWarnings {
-    private static final String BEHIND = " is behind, and lacks input that has arrived";
 
     private final Timeline timeline;
     private final LayeredFreshness layers;
@@ -25,7 +23,7 @@ final class TableWarnings {
     private final RemotePipelines elsewhere;
 
     /** @param script null if no version has started */
-    private record Condition(
+    private record PipelineFacts(
             Freshness freshness,
             @Nullable PlannedScript script,
             Map<String, Long> leftOutRows,
@@ -40,31 +38,38 @@ final class TableWarnings {
         this.elsewhere = elsewhere;
     }
 
-    List<String> of(TableDescriptor table) {
+    List<TableCondition> of(TableDescriptor table) {
         Map<String, Freshness> freshness = new TreeMap<>();
-        List<String> warnings = new ArrayList<>();
+        List<TableCondition> conditions = new ArrayList<>();
         for (String pipeline : new TreeSet<>(timeline.pipelinesBehind(table.topic()))) {
-            Condition condition = conditionOf(pipeline);
-            freshness.put(pipeline, condition.freshness());
-            if (condition.script() != null) {
-                ResultWarnings results = new ResultWarnings(table, condition.script(), timeline);
-                warnings.addAll(results.leftOut(pipeline, condition.leftOutRows()));
-                warnings.addAll(results.differences(condition.caveats()));
-                warnings.addAll(results.frozenClocks());
+            PipelineFacts facts = factsOf(pipeline);
+            freshness.put(pipeline, facts.freshness());
+            if (facts.script() != null) {
+                ResultWarnings results = new ResultWarnings(table, facts.script(), timeline);
+                conditions.addAll(results.leftOut(pipeline, facts.leftOutRows()));
+                conditions.addAll(results.differences(facts.caveats()));
+                conditions.addAll(results.frozenClocks());
             }
-            if (condition.hasFaultyPlan()) {
-                warnings.add("Table " + table.name() + " may have wrong rows: pipeline " + pipeline
-                        + " runs a faulty plan of an earlier release. See 'millrace status'.");
+            if (facts.hasFaultyPlan()) {
+                conditions.add(new TableCondition.FaultyPlan(pipeline));
             }
         }
-        warnings.addAll(0, staleness(table, freshness));
-        return warnings;
+        conditions.addAll(0, staleness(table, freshness));
+        return conditions;
     }
 
-    private Condition conditionOf(String pipeline) {
+    /** Why the present rows of a table belong to no single point. */
+    List<TableCondition> ofPoint(TableDescriptor table) {
+        if (timeline.isBetweenPoints(table.topic())) {
+            return List.of(new TableCondition.BetweenPoints());
+        }
+        return timeline.mixesPoints(table.topic()) ? List.of(new TableCondition.MixedPoints()) : List.of();
+    }
+
+    private PipelineFacts factsOf(String pipeline) {
         Supervisor local = supervisors.apply(pipeline);
         if (local != null) {
-            return new Condition(
+            return new PipelineFacts(
                     local.freshness(),
                     local.runningScript(),
                     local.leftOutRows(),
@@ -72,7 +77,7 @@ final class TableWarnings {
                     local.hasFaultyPlan());
         }
         RemotePipelines.Hosted hosted = elsewhere.hosted().get(pipeline);
-        return new Condition(
+        return new PipelineFacts(
                 elsewhere.freshness(pipeline),
                 hosted == null ? null : hosted.script(),
                 elsewhere.leftOutRows(pipeline),
@@ -81,10 +86,10 @@ final class TableWarnings {
     }
 
     /** The readers of a pipeline that is stalled or behind are stale too. Only the cause is named. */
-    private List<String> staleness(TableDescriptor table, Map<String, Freshness> own) {
-        List<String> warnings = new ArrayList<>();
+    private List<TableCondition> staleness(TableDescriptor table, Map<String, Freshness> own) {
+        List<TableCondition> conditions = new ArrayList<>();
         Map<String, Long> stopped = timeline.stoppedBehind(table.topic());
-        stopped.forEach((pipeline, since) -> warnings.add(stale(table, pipeline + whyStopped(pipeline), since)));
+        stopped.forEach((pipeline, since) -> conditions.add(stopped(pipeline, since)));
         boolean hasStall = own.values().stream().anyMatch(Freshness::isStalled);
         Map<String, Freshness> ages = hasStall ? own : new TreeMap<>(layers.observe(own, System.currentTimeMillis()));
         ages.forEach((pipeline, freshness) -> {
@@ -95,22 +100,19 @@ final class TableWarnings {
                                     .noneMatch(writer -> ages.getOrDefault(writer, Freshness.CURRENT)
                                             .isStale());
             if (isCause && !stopped.containsKey(pipeline)) {
-                warnings.add(
-                        stale(table, pipeline + (hasStall ? " has been stalled" : BEHIND), freshness.sinceMillis()));
+                conditions.add(
+                        hasStall
+                                ? new TableCondition.Stalled(pipeline, freshness.sinceMillis())
+                                : new TableCondition.Behind(pipeline, freshness.sinceMillis()));
             }
         });
-        return warnings;
+        return conditions;
     }
 
-    private String whyStopped(String pipeline) {
+    private TableCondition stopped(String pipeline, long sinceMillis) {
         Supervisor supervisor = supervisors.apply(pipeline);
         return supervisor != null && supervisor.isActive()
-                ? " is starting or being rebuilt, and has delivered no result"
-                : " has not run";
-    }
-
-    private static String stale(TableDescriptor table, String reason, long sinceMillis) {
-        return "Table " + table.name() + " is stale: pipeline " + reason + " since "
-                + Instant.ofEpochMilli(sinceMillis).truncatedTo(ChronoUnit.SECONDS) + ".";
+                ? new TableCondition.Starting(pipeline, sinceMillis)
+                : new TableCondition.Stopped(pipeline, sinceMillis);
     }
 }

@@ -1,4 +1,4 @@
-package io.millrace.app.service;
+package io.millrace.server.image;
 
 import io.millrace.serve.table.TableMoment;
 import java.util.Collection;
@@ -11,14 +11,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * The versions of tables that recent reads have found to be at one point of their sources. Until one of those tables changes, further reads need
  * not ask the pipelines. It holds no rows. Thread-safe.
  */
-final class AgreedVersions {
+public final class AgreedVersions {
     private static final int MAX_ENTRIES = 1_000;
 
     private final Map<Set<String>, Map<String, Version>> byTopics = new ConcurrentHashMap<>();
 
     private record Version(long sequence, long rows, boolean isSettled) {}
 
-    void add(Collection<TableMoment> tables) {
+    public void add(Collection<TableMoment> tables) {
         if (byTopics.size() >= MAX_ENTRIES) {
             byTopics.clear();
         }
@@ -26,7 +26,7 @@ final class AgreedVersions {
         byTopics.put(versions.keySet(), versions);
     }
 
-    boolean contains(Collection<TableMoment> tables) {
+    public boolean contains(Collection<TableMoment> tables) {
         Map<String, Version> versions = versions(tables);
         return versions.equals(byTopics.get(versions.keySet()));
     }

@@ -115,6 +115,7 @@ final class HealthRoutes {
         String full = space == null ? null : space.problem();
         add(findings, "disk nearly full", full == null ? tables.problem() : full);
         add(findings, "log unavailable", logProblem.apply(HEALTH_GRACE));
+        add(findings, "leader silent", project.leaderProblem());
         add(findings, "changes not applied", project.problem());
         policyProblems().forEach(problem -> add(findings, "policy not valid", problem));
         VerifyControl verified = verifications.get();

@@ -1,5 +1,6 @@
 package io.millrace.serve.pipeline;
 
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Starts and stops pipelines for those who ask over HTTP. */
@@ -7,6 +8,21 @@ import org.jspecify.annotations.Nullable;
 public interface PipelineControl {
     /** For processes that run what they were started with. */
     PipelineControl NONE = (name, action) -> null;
+
+    /** For a replica, which has no pipelines; see {@link #leaderProblem}. */
+    static PipelineControl ofReplica(Supplier<@Nullable String> leaderProblem) {
+        return new PipelineControl() {
+            @Override
+            public @Nullable PipelineStatus apply(String name, Action action) {
+                return null;
+            }
+
+            @Override
+            public @Nullable String leaderProblem() {
+                return leaderProblem.get();
+            }
+        };
+    }
 
     /** What can be asked for. */
     enum Action {
@@ -38,6 +54,11 @@ public interface PipelineControl {
 
     /** Why changes of the project's files do not take effect; null if they do. */
     default @Nullable String problem() {
+        return null;
+    }
+
+    /** On a replica: why it does not know whether its tables are current; null if it does. */
+    default @Nullable String leaderProblem() {
         return null;
     }
 

@@ -30,6 +30,10 @@ public final class QuerySyntax {
         }
     }
 
+    QuerySyntax(String generated) {
+        text.append(generated);
+    }
+
     /** Of a query that no client has written. */
     public QuerySyntax(Query parsed) {
         this.query = parsed;

@@ -108,6 +108,9 @@ final class QueryPlanner {
                 || cached().get(
                                 APPLIES,
                                 () -> new TypedColumns(query, namedTables()).hasStrictType()
+                                        || query.stream()
+                                                .anyMatch(token -> token.isName()
+                                                        && session.relations().needsExpansion(token.text()))
                                         || EngineQuery.calls(query, catalog()::isPython));
     }
 

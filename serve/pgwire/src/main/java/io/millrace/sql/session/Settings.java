@@ -4,6 +4,7 @@ import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
 import io.millrace.sql.copy.CopyOptions;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.nio.charset.Charset;
@@ -135,8 +136,9 @@ public final class Settings {
     }
 
     /** With the defaults of a project, if one runs. */
-    public Settings in(@Nullable ProjectEdits project) {
-        return with(DUCKDB_DIALECT, project != null && project.hasStrictDialect() ? "off" : "on");
+    public Settings in(@Nullable ProjectEdits project, ProjectRelations relations) {
+        boolean isStrict = project == null ? relations.hasStrictDialect() : project.hasStrictDialect();
+        return with(DUCKDB_DIALECT, isStrict ? "off" : "on");
     }
 
     /** The same on a server that takes writes. */

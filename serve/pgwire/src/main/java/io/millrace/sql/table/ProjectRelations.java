@@ -102,6 +102,16 @@ public interface ProjectRelations {
         return false;
     }
 
+    /** Whether a query that is not valid in PostgreSQL's dialect fails by default. */
+    default boolean hasStrictDialect() {
+        return false;
+    }
+
+    /** Whether this is a plain view that only a query in PostgreSQL's dialect can read, since there is no engine to compute it. */
+    default boolean needsExpansion(String name) {
+        return false;
+    }
+
     /** What such queries can use besides tables. */
     default ReadDefinitions definitions() {
         return ReadDefinitions.NONE;

@@ -59,7 +59,7 @@ final class Client implements Runnable {
             if (startup.read(server)) {
                 user = startup.logIn(server.isFromHere(socket));
                 loggedIn.complete(null);
-                converse(startup.settings(server.edits()));
+                converse(startup.settings(server.edits(), server.relations()));
             }
         } catch (SqlFailure e) {
             sayLast(e);

@@ -6,6 +6,7 @@ import io.millrace.access.ScramLogin;
 import io.millrace.access.User;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.session.Settings;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.type.BinaryValues;
@@ -139,15 +140,17 @@ final class Startup {
     }
 
     /** There is one database, whatever name is asked for. */
-    Settings settings(@Nullable ProjectEdits project) {
+    Settings settings(@Nullable ProjectEdits project, ProjectRelations relations) {
         Map<String, String> asked = new LinkedHashMap<>(parameters);
         asked.keySet().removeAll(Set.of("user", "database", "options"));
         OPTION.matcher(parameters.getOrDefault("options", ""))
                 .results()
                 .forEach(option -> asked.put(
                         option.group(1).replace('-', '_'), option.group(2).replaceAll("\\\\(.)", "$1")));
-        Settings settings =
-                project != null ? Settings.of(userName()).in(project).writable() : Settings.of(userName());
+        Settings settings = Settings.of(userName()).in(project, relations);
+        if (project != null) {
+            settings = settings.writable();
+        }
         for (Map.Entry<String, String> setting : asked.entrySet()) {
             settings = settings.with(setting.getKey(), setting.getValue());
         }

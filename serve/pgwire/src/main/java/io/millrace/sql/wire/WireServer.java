@@ -14,6 +14,7 @@ import io.millrace.sql.session.Activity;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.table.Cancellation;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -131,6 +132,10 @@ public final class WireServer implements AutoCloseable {
     @Nullable
     ProjectEdits edits() {
         return edits;
+    }
+
+    ProjectRelations relations() {
+        return database.relations();
     }
 
     @Nullable

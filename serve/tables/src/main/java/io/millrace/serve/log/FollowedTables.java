@@ -414,6 +414,11 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
     }
 
     @Override
+    public Runnable pause(ServedTable table) {
+        return epochs.pause(table);
+    }
+
+    @Override
     public Duration lag(String topic) {
         Sink sink = sinks.get(topic);
         Long sinceNanos = sink == null ? null : sink.overdueNanos.peek();

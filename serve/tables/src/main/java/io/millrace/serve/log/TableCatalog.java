@@ -11,6 +11,7 @@ import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.kafka.TopicFollower;
+import io.millrace.serve.table.QueryException;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
@@ -18,6 +19,7 @@ import io.millrace.serve.table.TableDescriptor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -41,11 +44,13 @@ import org.slf4j.LoggerFactory;
  *
  * A table with indexes also has {@code "indexes"}, written as its option is, and {@code "createdIndexes"}, an array of {@link ServedIndex}.
  * One with row-level security has
- * {@code "policies"}, an array of {@link RowPolicy}.
+ * {@code "policies"}, an array of {@link RowPolicy}. {@code "order"} is its default order, and {@code "project"} the id of the project that writes it.
  */
 public final class TableCatalog {
     public static final String TOPIC = InternalTopics.TABLES;
 
+    private static final String PROJECT = "project";
+    private static final String ORDER = "order";
     private static final String POLICIES = "policies";
     private static final String CREATED_INDEXES = "createdIndexes";
     private static final Logger LOG = LoggerFactory.getLogger(TableCatalog.class);
@@ -54,6 +59,11 @@ public final class TableCatalog {
     private final ServedTables tables;
     private final Queue<ConsumerRecord<byte[], byte[]>> unapplied = new ConcurrentLinkedQueue<>();
 
+    private final Map<String, String> projects = new ConcurrentHashMap<>();
+
+    /** @param project null if an earlier release has written the entry */
+    public record Entry(TableDescriptor table, @Nullable String project) {}
+
     public TableCatalog(TopicFollower follower, ServedTables tables) {
         this.follower = follower;
         this.tables = tables;
@@ -61,11 +71,14 @@ public final class TableCatalog {
     }
 
     public static ProducerRecord<String, String> entry(TableDescriptor table, @Nullable List<RowPolicy> policies) {
-        return entry(table, policies, List.of());
+        return entry(table, policies, List.of(), null);
     }
 
     public static ProducerRecord<String, String> entry(
-            TableDescriptor table, @Nullable List<RowPolicy> policies, List<ServedIndex> created) {
+            TableDescriptor table,
+            @Nullable List<RowPolicy> policies,
+            List<ServedIndex> created,
+            @Nullable String project) {
         ObjectNode value = Json.mapper().createObjectNode().put("topic", table.topic());
         ArrayNode columns = value.putArray("columns");
         table.storedColumns()
@@ -74,6 +87,12 @@ public final class TableCatalog {
         table.primaryKey().forEach(value.putArray("primaryKey")::add);
         if (policies != null) {
             value.set(POLICIES, Json.mapper().valueToTree(policies));
+        }
+        if (project != null) {
+            value.put(PROJECT, project);
+        }
+        if (!table.order().isEmpty()) {
+            table.order().forEach(value.putArray(ORDER)::add);
         }
         if (!created.isEmpty()) {
             value.set(CREATED_INDEXES, Json.mapper().valueToTree(created));
@@ -91,12 +110,18 @@ public final class TableCatalog {
 
     /** The tables in the topic, which must exist. */
     public static List<TableDescriptor> read(KafkaClients clients) {
-        List<TableDescriptor> all = new ArrayList<>();
+        return entries(clients).stream().map(Entry::table).toList();
+    }
+
+    /** The same with their projects. */
+    public static List<Entry> entries(KafkaClients clients) {
+        List<Entry> all = new ArrayList<>();
         CompactedTopic.readAll(clients, TOPIC, ConsumerRecord::value).forEach((key, value) -> {
             String name = StandardCharsets.UTF_8.decode(key.duplicate()).toString();
             try {
-                all.add(descriptor(name, Json.mapper().readTree(value)));
-            } catch (IOException | IllegalArgumentException | MillraceException e) {
+                JsonNode entry = Json.mapper().readTree(value);
+                all.add(new Entry(descriptor(name, entry), entry.path(PROJECT).textValue()));
+            } catch (IOException | IllegalArgumentException | MillraceException | QueryException e) {
                 LOG.warn("The entry of table '{}' in topic {} is not valid: {}", name, TOPIC, e.getMessage());
             }
         });
@@ -108,6 +133,11 @@ public final class TableCatalog {
         return follower.current(List.of(TOPIC));
     }
 
+    /** A live view of the project that writes each table, by name. It lacks the tables of earlier releases. Thread-safe. */
+    public Map<String, String> projects() {
+        return Collections.unmodifiableMap(projects);
+    }
+
     /** Serves the tables as the topic has them by now. A table that is as it was keeps its rows. */
     public void apply() {
         Map<String, byte[]> newest = new LinkedHashMap<>();
@@ -116,6 +146,7 @@ public final class TableCatalog {
             newest.remove(name);
             if (event.value() == null) {
                 tables.remove(name);
+                projects.remove(name);
             } else {
                 newest.put(name, event.value());
             }
@@ -125,13 +156,14 @@ public final class TableCatalog {
                 JsonNode entry = Json.mapper().readTree(value);
                 TableDescriptor table = descriptor(name, entry);
                 tables.setPolicies(tables.policies().with(table, policies(name, entry)));
+                projects.compute(name, (same, earlier) -> entry.path(PROJECT).textValue());
                 serve(table);
                 List<ServedIndex> created = createdIndexes(entry);
                 Map<String, List<ServedIndex>> all = new HashMap<>(tables.createdIndexes());
                 if (!created.equals(Objects.requireNonNullElse(all.put(name, created), List.of()))) {
                     tables.setCreatedIndexes(all);
                 }
-            } catch (IOException | IllegalArgumentException | MillraceException e) {
+            } catch (IOException | IllegalArgumentException | MillraceException | QueryException e) {
                 LOG.warn("Table '{}' is not served as topic {} describes it: {}", name, TOPIC, e.getMessage());
             }
         });
@@ -164,6 +196,9 @@ public final class TableCatalog {
             if (!other.equals(wanted)
                     && (other.name().equals(wanted.name()) || other.topic().equals(wanted.topic()))) {
                 tables.remove(other.name());
+                if (!other.name().equals(wanted.name())) {
+                    projects.remove(other.name());
+                }
             }
         }
         tables.register(wanted);
@@ -181,7 +216,8 @@ public final class TableCatalog {
         TableDescriptor table = key.isEmpty()
                 ? TableDescriptor.appendOnly(name, columns, topic)
                 : TableDescriptor.keyed(name, columns, key, topic);
-        table = table.indexedBy(value.path(ServedIndex.OPTION).asText());
+        table = table.indexedBy(value.path(ServedIndex.OPTION).asText())
+                .orderedBy(value.path(ORDER).valueStream().map(JsonNode::asText).toArray(String[]::new));
         return value.path("alert").asBoolean() ? table.asAlerts() : table;
     }
 }

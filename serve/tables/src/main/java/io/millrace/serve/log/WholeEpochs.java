@@ -50,6 +50,9 @@ final class WholeEpochs {
     /** How many barriers all tables have together. */
     private int barriers;
 
+    /** The same for pauses. */
+    private int pauses;
+
     private static final class Followed {
         final ServedTable table;
         final Map<Integer, HeldRecords<Transaction>> partitions = new HashMap<>();
@@ -67,6 +70,9 @@ final class WholeEpochs {
         final Map<Integer, Long> committed = new HashMap<>();
 
         final List<Barrier> barriers = new ArrayList<>();
+
+        /** For each pause, by partition, the offset from which records wait. */
+        final List<Map<Integer, Long>> pauses = new ArrayList<>();
 
         boolean isLoading = true;
 
@@ -87,6 +93,11 @@ final class WholeEpochs {
         }
 
         boolean isBlocked(int partition, long offset) {
+            for (int i = 0; i < pauses.size(); i++) {
+                if (offset >= pauses.get(i).getOrDefault(partition, 0L)) {
+                    return true;
+                }
+            }
             for (Barrier barrier : barriers) {
                 if (offset >= barrier.end(partition)) {
                     return true;
@@ -164,6 +175,8 @@ final class WholeEpochs {
         if (removed != null) {
             List<Barrier> open = List.copyOf(removed.barriers);
             removed.barriers.clear();
+            pauses -= removed.pauses.size();
+            removed.pauses.clear();
             removed.partitions.values().forEach(HeldRecords::clear);
             barriers -= open.size();
             open.forEach(barrier -> barrier.moment().completeExceptionally(unavailable(table, "is no longer served")));
@@ -259,6 +272,28 @@ final class WholeEpochs {
             release(followed, barrier);
         });
         return barrier.moment();
+    }
+
+    /** See {@link ServedTable#pauseChanges}. A pause begins behind all that has been read, so overlapping pauses do not stop a table. */
+    synchronized Runnable pause(ServedTable table) {
+        Followed followed = followed(table);
+        if (followed == null || followed.isLoading) {
+            return () -> {};
+        }
+        Map<Integer, Long> from = Map.copyOf(followed.read);
+        followed.pauses.add(from);
+        pauses++;
+        return () -> endPause(followed, from);
+    }
+
+    private synchronized void endPause(Followed followed, Map<Integer, Long> from) {
+        if (followed.pauses.remove(from)) {
+            pauses--;
+            if (!from.equals(followed.read)) {
+                applyUnblocked();
+                resume();
+            }
+        }
     }
 
     private synchronized void noteRead(Followed followed, int partition, long end) {
@@ -509,7 +544,7 @@ final class WholeEpochs {
     }
 
     private boolean isBlocked(Transaction transaction) {
-        return barriers > 0
+        return barriers + pauses > 0
                 && transaction.parts.entrySet().stream()
                         .anyMatch(part -> part.getValue().lastOffsets.entrySet().stream()
                                 .anyMatch(last -> part.getKey().isBlocked(last.getKey(), last.getValue())));

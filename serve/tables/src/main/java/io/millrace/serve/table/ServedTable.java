@@ -425,6 +425,15 @@ public final class ServedTable {
         return topics.momentAt(this, Map.copyOf(endOffsets));
     }
 
+    /**
+     * Holds back the records that are read from now on, so that a later {@link #momentAt} does not come too late. Reads continue.
+     *
+     * @return ends the pause; run it once
+     */
+    public Runnable pauseChanges() {
+        return topics.pause(this);
+    }
+
     /** Waits for what the follower does; whether it was done in time. */
     static boolean await(CompletableFuture<Void> done, Duration timeout) {
         try {

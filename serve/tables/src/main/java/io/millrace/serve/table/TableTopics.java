@@ -22,6 +22,11 @@ public interface TableTopics {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("These tables have no offsets."));
     }
 
+    /** See {@link ServedTable#pauseChanges}. */
+    default Runnable pause(ServedTable table) {
+        return () -> {};
+    }
+
     /** The end of each partition of a topic, none if there is no such topic; null if the log does not say in time. */
     @Nullable
     Map<Integer, Long> ends(String topic, Duration timeout);

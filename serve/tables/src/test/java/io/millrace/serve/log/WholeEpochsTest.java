@@ -134,6 +134,20 @@ class WholeEpochsTest implements TableTopics {
     }
 
     @Test
+    void overlappingPausesLetATableAdvance() {
+        ServedTable table = tables.find("a").orElseThrow();
+        Runnable first = epochs.pause(table);
+        arrive("a", 0, "{\"v\":1}", "w 1 0 a:-1:1");
+        Runnable second = epochs.pause(table);
+        arrive("a", 0, "{\"v\":2}", "w 2 0 a:1:1");
+        assertThat(table.moment().size()).isZero();
+        first.run();
+        assertThat(rows(tables.moment(tables.all()))).containsExactly("{\"v\":1}");
+        second.run();
+        assertThat(rows(tables.moment(tables.all()))).containsExactly("{\"v\":2}");
+    }
+
+    @Test
     void aTableThatIsNoLongerServedHoldsUpNoOther() {
         arrive("a", 1, "{}", "w 5 0 a:-1:1 b:-1:1");
         tables.remove("b");

@@ -1,0 +1,199 @@
+package io.millrace.planner;
+
+import io.millrace.planner.flinksql.InlineFunctions;
+import io.millrace.planner.postgres.Translator;
+import io.millrace.planner.postgres.catalog.Catalog;
+import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.syntax.Statement;
+import io.millrace.planner.postgres.value.UserTypes;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.planner.text.StatementNames.Name;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The definitions in the files of a project. */
+public final class ProjectDefinitions implements ReadDefinitions {
+
+    /** Their rows depend on watermarks, which only the engine has. */
+    private static final Set<String> STREAMING =
+            Set.of("tumble", "hop", "cumulate", "session", "match_recognize", "system_time", "proctime");
+
+    private final Definitions definitions;
+    private final Set<SqlFile> configured;
+    private final UserTypes types;
+    private final Map<Name, Definition> byName = new HashMap<>();
+    private final Map<Name, Boolean> expandable = new HashMap<>();
+
+    /** @param configured the files that set options, such as a time zone */
+    public ProjectDefinitions(Definitions definitions, Set<SqlFile> configured) {
+        this.definitions = definitions;
+        this.configured = configured;
+        this.types = TypeStatements.of(definitions);
+        definitions.all().stream()
+                .filter(Definition::isInUse)
+                .forEach(each -> byName.put(each.place().name(), each));
+    }
+
+    @Override
+    public UserTypes types() {
+        return types;
+    }
+
+    @Override
+    public boolean hasFunction(String name) {
+        return byName.containsKey(Name.of(StatementNames.Kind.FUNCTION, name));
+    }
+
+    @Override
+    public boolean isPythonFunction(String name) {
+        Definition function = byName.get(Name.of(StatementNames.Kind.FUNCTION, name));
+        return function != null && function.create().isPythonFunction();
+    }
+
+    @Override
+    public boolean isExpandableFunction(String name) {
+        return Optional.ofNullable(byName.get(Name.of(StatementNames.Kind.FUNCTION, name)))
+                .filter(this::isExpandable)
+                .isPresent();
+    }
+
+    @Override
+    public Optional<InlineFunction> function(String name, Catalog catalog) {
+        return parsed(Name.of(StatementNames.Kind.FUNCTION, name), Statement.CreateFunction.class)
+                .map(function -> new Translator(catalog).function(function));
+    }
+
+    @Override
+    public Optional<Statement.CreateAs> view(String name) {
+        return parsed(Name.of(StatementNames.Kind.RELATION, name), Statement.CreateAs.class);
+    }
+
+    /** The columns of a table in PostgreSQL's dialect, with their types in Flink SQL; none unless it declares the type of each. */
+    public List<Map.Entry<String, String>> declaredColumns(String name) {
+        Definition table = byName.get(Name.of(StatementNames.Kind.RELATION, name));
+        if (table == null || table.statements().size() > 1 || table.create().dialect() != SqlDialect.POSTGRES) {
+            return List.of();
+        }
+        try {
+            if (PostgresStatements.parse(table.create()) instanceof Statement.CreateTable create
+                    && create.columns().stream().allMatch(column -> column.type() != null)) {
+                return create.columns().stream()
+                        .map(column -> Map.entry(
+                                column.name(),
+                                types.resolve(Objects.requireNonNull(column.type()))
+                                                .sql()
+                                        + (column.isNotNull() || create.key().contains(column.name())
+                                                ? " NOT NULL"
+                                                : "")))
+                        .toList();
+            }
+        } catch (SqlError | Refusal e) {
+            // The planner reports it.
+        }
+        return List.of();
+    }
+
+    /** What other processes may get. A definition with a variable is left out, since its value may be a secret, and so are those that use it. */
+    public PortableDefinitions portable() {
+        Map<String, List<String>> typeTexts = new TreeMap<>();
+        Map<String, String> views = new TreeMap<>();
+        Map<String, String> functions = new TreeMap<>();
+        Set<String> otherFunctions = new TreeSet<>();
+        Map<Name, Boolean> known = new HashMap<>();
+        for (Definition each : definitions.all()) {
+            if (TypeStatements.covers(each.create()) && !hasVariable(each)) {
+                typeTexts.putIfAbsent(
+                        each.place().name().text(),
+                        each.statements().stream().map(SqlStatement::words).toList());
+            }
+        }
+        byName.forEach((name, definition) -> {
+            boolean isFunction = name.kind() == StatementNames.Kind.FUNCTION;
+            if (isExpandable(definition) && isPortable(definition, known)) {
+                (isFunction ? functions : views)
+                        .put(name.text(), definition.create().words());
+            } else if (isFunction) {
+                otherFunctions.add(name.text());
+            }
+        });
+        return new PortableDefinitions(typeTexts, views, functions, otherFunctions);
+    }
+
+    /** For expandable definitions, which form no cycle. */
+    private boolean isPortable(Definition definition, Map<Name, Boolean> known) {
+        Boolean isPortable = known.get(definition.place().name());
+        if (isPortable == null) {
+            isPortable = !hasVariable(definition)
+                    && StatementNames.used(definition.create()).stream()
+                            .flatMap(use -> definitions.resolve(use).stream())
+                            .filter(this::isExpandable)
+                            .allMatch(used -> isPortable(used, known));
+            known.put(definition.place().name(), isPortable);
+        }
+        return isPortable;
+    }
+
+    private static boolean hasVariable(Definition definition) {
+        return definition.statements().stream().anyMatch(statement -> {
+            int variable =
+                    statement.file().text().indexOf("${", statement.position().offset());
+            return variable >= 0
+                    && variable
+                            < statement.endOffset(
+                                    statement.tokens().get(statement.tokens().size() - 1));
+        });
+    }
+
+    private <T> Optional<T> parsed(Name name, Class<T> kind) {
+        return Optional.ofNullable(byName.get(name))
+                .filter(this::isExpandable)
+                .map(found -> PostgresStatements.parse(found.create()))
+                .filter(kind::isInstance)
+                .map(kind::cast);
+    }
+
+    private synchronized boolean isExpandable(Definition definition) {
+        Name name = definition.place().name();
+        Boolean known = expandable.putIfAbsent(name, false); // which also ends a cycle
+        if (known != null) {
+            return known;
+        }
+        SqlStatement create = definition.create();
+        try {
+            boolean fits = create.dialect() == SqlDialect.POSTGRES
+                    && definition.statements().size() == 1
+                    && (InlineFunctions.isDefinition(create)
+                            || (create.kind() == StatementKind.CREATE_VIEW && !configured.contains(create.file())))
+                    && !(PostgresStatements.parse(create) instanceof Statement.Words)
+                    && create.tokens().stream().noneMatch(token -> STREAMING.contains(token.text()))
+                    && definitions.isUnambiguous(name)
+                    && StatementNames.used(create).stream().allMatch(this::isAvailable);
+            expandable.put(name, fits);
+            return fits;
+        } catch (SqlError e) {
+            return false; // the planner reports it
+        }
+    }
+
+    private boolean isAvailable(StatementNames.Mention use) {
+        return definitions
+                .resolve(use)
+                .map(used -> used.equals(byName.get(use.name()))
+                        && (used.isMaintained() || used.isEditable() || isExpandable(used)))
+                .orElse(use.name().kind() == StatementNames.Kind.FUNCTION);
+    }
+}

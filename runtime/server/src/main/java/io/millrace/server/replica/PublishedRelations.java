@@ -1,0 +1,164 @@
+package io.millrace.server.replica;
+
+import io.millrace.base.SearchPath;
+import io.millrace.optimizer.build.Relation;
+import io.millrace.planner.ReadDefinitions;
+import io.millrace.planner.catalog.RelationInputs;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.image.ReadSchema;
+import io.millrace.sql.plan.ViewColumns;
+import io.millrace.sql.table.ProjectRelations;
+import io.millrace.sql.table.Scannable;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.io.Reader;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The relations of a replica. Plain views are expanded into the queries that read them; it runs no engine, connector or user code. */
+final class PublishedRelations implements ProjectRelations {
+    private static final String ASK_LEADER = "Send the query to 'millrace up', or create a materialized view of it.";
+
+    private final ServedTables served;
+    private volatile Known known;
+
+    /** @param columns those that have been described, by name */
+    private record Known(
+            ReadSchema schema,
+            long tablesRevision,
+            ReadDefinitions definitions,
+            RelationInputs inputs,
+            Map<String, TableDescriptor> columns) {
+        Known(ReadSchema schema, long tablesRevision, ReadDefinitions definitions) {
+            this(
+                    schema,
+                    tablesRevision,
+                    definitions,
+                    ReadSchema.inputsOf(schema.relations()),
+                    new ConcurrentHashMap<>());
+        }
+    }
+
+    PublishedRelations(ServedTables served) {
+        this(served, new Known(ReadSchema.EMPTY, -1, ReadDefinitions.NONE));
+    }
+
+    private PublishedRelations(ServedTables served, Known known) {
+        this.served = served;
+        this.known = known;
+    }
+
+    /** For one thread. */
+    void setSchema(ReadSchema schema) {
+        known = new Known(schema, served.revision(), schema.definitions().parse());
+    }
+
+    /** The columns of views depend on those of tables. For the same thread. */
+    void followTables() {
+        Known last = known;
+        if (last.tablesRevision() != served.revision()) {
+            known = new Known(last.schema(), served.revision(), last.definitions());
+        }
+    }
+
+    @Override
+    public ProjectRelations pinned() {
+        return new PublishedRelations(served, known);
+    }
+
+    @Override
+    public List<Relation> list() {
+        Known now = known;
+        return now.schema().relations().stream()
+                .map(each -> new Relation(
+                        each.name(), each.kind(), each.query(), now.columns().get(each.name())))
+                .toList();
+    }
+
+    @Override
+    public Set<String> schemas() {
+        return known.schema().schemas();
+    }
+
+    @Override
+    public boolean isPostgres() {
+        return known.schema().dialect() == SqlDialect.POSTGRES;
+    }
+
+    @Override
+    public boolean hasStrictDialect() {
+        return known.schema().strictDialect();
+    }
+
+    @Override
+    public boolean needsExpansion(String name) {
+        return known.schema().definitions().views().containsKey(name);
+    }
+
+    @Override
+    public ReadDefinitions definitions() {
+        return known.definitions();
+    }
+
+    @Override
+    public void describe(String name, boolean isRead) {
+        Known now = known;
+        now.columns().computeIfAbsent(name, first -> {
+            List<TableColumn> published = now.schema().relations().stream()
+                    .filter(relation -> relation.name().equals(name))
+                    .flatMap(relation -> relation.columns().stream())
+                    .map(column -> new TableColumn(column.name(), column.type()))
+                    .toList();
+            if (!published.isEmpty()) {
+                return TableDescriptor.appendOnly(name, published, name);
+            } else if (now.definitions().view(name).isEmpty()) {
+                throw needsLeader(name);
+            }
+            return ViewColumns.of(
+                    name, now.definitions(), table -> served.find(table).map(ServedTable::descriptor));
+        });
+    }
+
+    @Override
+    public Set<String> inputsOf(List<String> names, boolean alsoOfMaterialized) {
+        return known.inputs().of(names, alsoOfMaterialized);
+    }
+
+    @Override
+    public boolean mayRead(String name, UserRights rights) {
+        return rights.isOperator()
+                || (needsExpansion(name)
+                        && inputsOf(List.of(name), false).stream()
+                                .flatMap(input -> served.find(input).stream())
+                                .allMatch(table -> rights.mayRead(table.descriptor())));
+    }
+
+    @Override
+    public Scannable rows(String name, Reader reader) {
+        throw needsLeader(name);
+    }
+
+    @Override
+    public Computed compute(String query, SearchPath path, ZoneId zone, UserRights rights) {
+        throw new SqlFailure(
+                SqlState.NOT_SUPPORTED,
+                "a read replica cannot run this query, which needs the engine or a function that only the leader has",
+                ASK_LEADER);
+    }
+
+    private static SqlFailure needsLeader(String name) {
+        return new SqlFailure(
+                SqlState.NOT_SUPPORTED,
+                "a read replica cannot compute \"" + name
+                        + "\": it reads only served tables, and views of them in PostgreSQL's dialect that have no variables",
+                ASK_LEADER);
+    }
+}
