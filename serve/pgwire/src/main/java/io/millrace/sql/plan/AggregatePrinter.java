@@ -145,9 +145,12 @@ final class AggregatePrinter {
                         ? "(CASE WHEN " + NodePrinter.name(window.order().get(0).column()) + " IS NULL THEN ("
                                 + distance + ") - (" + distance + ") ELSE " + distance + " END)"
                         : distance;
+        UnaryOperator<String> ofEnd = hasDistance && isPreceding(frame.upper())
+                ? distance -> nullAtPeers(window.order().get(0).column(), distance)
+                : ofRow;
         return over(
                 window.partition(),
-                order + unit + " BETWEEN " + bound(frame.lower(), ofRow) + " AND " + bound(frame.upper(), ofRow)
+                order + unit + " BETWEEN " + bound(frame.lower(), ofRow) + " AND " + bound(frame.upper(), ofEnd)
                         + (frame.exclusion() == Exclusion.NO_OTHERS
                                 ? ""
                                 : " EXCLUDE " + frame.exclusion().name().replace('_', ' ')));
@@ -174,6 +177,22 @@ final class AggregatePrinter {
         }
         int scale = Math.max(RANGE_SCALE, type instanceof DecimalType decimal ? decimal.getScale() : 0);
         return widened.apply("DECIMAL(38," + scale + ")", sign + "9e" + (37 - scale));
+    }
+
+    private static boolean isPreceding(WindowBound bound) {
+        return (bound instanceof WindowBound.Bounded distance && distance.isPreceding())
+                || (bound instanceof WindowBound.Calendar calendar && calendar.isPreceding());
+    }
+
+    /**
+     * A distance that is NULL where it leads to the row's own peers. DuckDB then ends the frame behind them. Its search would start from an uninitialized hint in a
+     * partition's first row, and sometimes end among them.
+     */
+    private static String nullAtPeers(Column key, String distance) {
+        String name = NodePrinter.name(key);
+        String moves =
+                key.type().is(LogicalTypeFamily.APPROXIMATE_NUMERIC) ? "isfinite(" + name + ")" : name + " IS NOT NULL";
+        return "(CASE WHEN " + moves + " THEN nullif(" + distance + ", (" + distance + ") - (" + distance + ")) END)";
     }
 
     private static boolean reachesNull(SortKey key, List<WindowBound> bounds) {
