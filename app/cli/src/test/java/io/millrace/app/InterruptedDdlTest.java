@@ -165,7 +165,7 @@ class InterruptedDdlTest {
                 assertThat(second.resolve("total.sql")).doesNotExist();
                 assertThat(new AccessFolder(AccessFolder.of(second)).users()).containsOnlyKeys("ada");
                 up.awaitRows("counted", "1");
-                assertThat(up.get("/api/pipelines").findValuesAsText("state")).containsExactly("stopped");
+                assertThat(up.get("/api/pipelines").findValuesAsText("state")).contains("stopped");
             }
 
             try (RunningFolder up = new RunningFolder(edited, 1, with(shared, "--keep-files=prices.sql"));

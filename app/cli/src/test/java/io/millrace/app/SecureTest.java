@@ -299,8 +299,8 @@ class SecureTest {
                     "the table is served apart",
                     () -> answer(api + "tables/levels/7", "").body().contains("\"times\":1"));
             Await.until(
-                    "a replica that cannot ask the leader names the missing right",
-                    () -> answer(api + "tables/levels?wait=true", "").body().contains("lacks the right to write"));
+                    "a replica with the role read can ask the leader",
+                    () -> answer(api + "tables/levels?wait=true", "").statusCode() == 200);
             Await.until(
                     "the dead letter is there",
                     () -> answer(api + "dead-letters", "").body().contains("high water"));

@@ -4,6 +4,7 @@ import static io.millrace.access.Role.OPERATE;
 import static io.millrace.access.Role.READ;
 import static io.millrace.access.Role.WRITE;
 
+import io.millrace.kafka.InternalTopics;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
@@ -128,6 +129,9 @@ public final class Rights {
     }
 
     private static Role ofTopic(AclOperation operation, String name) {
+        if (operation == AclOperation.WRITE && name.equals(InternalTopics.READ_REQUESTS)) {
+            return READ; // such a request does no more than a read with wait=true
+        }
         return switch (operation) {
             case DESCRIBE, DESCRIBE_CONFIGS -> READ;
             case READ -> CONFIDENTIAL.matcher(name).matches() ? OPERATE : READ;

@@ -53,6 +53,9 @@ public final class InternalTopics {
     /** Followed by the id of a project: its catalog. Installations on external clusters have all rights to the shorter prefix already. */
     public static final String CATALOG_PREFIX = VERSION_PREFIX + "catalog-";
 
+    /** Where read replicas ask their leader for a point. Its size is limited. */
+    public static final String READ_REQUESTS = VERSION_PREFIX + "read-requests";
+
     /** Followed by the name of a table whose events are ingested into the log before they are read. */
     public static final String FEED_PREFIX = "millrace.feed.";
 

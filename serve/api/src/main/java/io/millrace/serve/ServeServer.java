@@ -276,12 +276,15 @@ public final class ServeServer implements AutoCloseable {
             alerting.close();
             sampler.close();
             keeper.close();
-            stopListening();
-            browsing.readers().close();
-            followed.close();
-            follower.close();
-            writer.close();
-            clients.close();
+            try {
+                stopListening(); // fails if a request outlasts its time limit
+            } finally {
+                browsing.readers().close();
+                followed.close();
+                follower.close();
+                writer.close();
+                clients.close();
+            }
         }
     }
 }

@@ -9,7 +9,9 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StateMirror;
 import io.millrace.kafka.LeaderGate;
+import io.millrace.server.catalog.storage.CatalogKey;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -144,6 +146,7 @@ public final class StateStore implements StateMirror, AutoCloseable {
         boolean renews = System.nanoTime() - renewalDueNanos >= 0;
         if (renews) {
             renewalDueNanos = System.nanoTime() + RENEWAL_INTERVAL_NANOS;
+            renewKey();
         }
         mirrors.forEach((pipeline, mirror) -> {
             try {
@@ -161,6 +164,18 @@ public final class StateStore implements StateMirror, AutoCloseable {
                 }
             }
         });
+    }
+
+    private void renewKey() {
+        Path shared = root.resolve(CatalogKey.FILE);
+        try {
+            if (!Files.exists(shared) || !Storage.isFresh(shared)) {
+                Storage.write(shared, Files.readAllBytes(states.resolveSibling(CatalogKey.FILE)));
+            }
+        } catch (IOException | RuntimeException e) {
+            notices.say(
+                    null, "error: " + CatalogKey.FILE + " cannot be renewed in " + location + ": " + Storage.reason(e));
+        }
     }
 
     private List<ProcessGauges.Gauge> gauges() {

@@ -240,7 +240,7 @@ final class ChangePlanner {
             String name = definition.place().name().text();
             try {
                 TableDescriptor table = Serving.descriptor(plans.editable(definition));
-                owners.claim(EditableTables.OWNER_PREFIX + name, Map.of(table.topic(), name));
+                owners.claim(TableOwners.EDITS_PREFIX + name, Map.of(table.topic(), name));
                 new DefinitionCheck(
                                 clients,
                                 renames,

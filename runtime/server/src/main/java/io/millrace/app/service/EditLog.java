@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EditLog {
 
-    private static final String PIPELINE = EditableTables.OWNER_PREFIX + "*";
+    private static final String PIPELINE = TableOwners.EDITS_PREFIX + "*";
     private static final long POLL_MILLIS = 20;
     private static final int ATTEMPTS = 3;
 

@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps a writer for each editable table of the project's newest catalog. Thread-safe. */
 final class EditableTables implements AutoCloseable {
-    /** Begins the name under which a table's writer owns it. No pipeline has a slash in its name. */
-    static final String OWNER_PREFIX = "edits/";
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -148,7 +146,7 @@ final class EditableTables implements AutoCloseable {
         if (writer != null) {
             served.showAgain(name);
             log.remove(writer);
-            factory.release(OWNER_PREFIX + name);
+            factory.release(TableOwners.EDITS_PREFIX + name);
         }
     }
 
@@ -207,7 +205,7 @@ final class EditableTables implements AutoCloseable {
         }
         PlannedTable table = factory.plans().editable(definition);
         String servers = factory.project().bootstrapServers();
-        String owner = OWNER_PREFIX + name;
+        String owner = TableOwners.EDITS_PREFIX + name;
         factory.claimEditable(owner, table);
         TableWriter writer = writers.computeIfAbsent(name, added -> new TableWriter(name, servers, served, log));
         ProjectSchema project = Objects.requireNonNull(schema);

@@ -3,6 +3,7 @@ package io.millrace.app.service;
 import io.millrace.engine.align.Read;
 import io.millrace.engine.align.TablePoint;
 import io.millrace.engine.align.Timeline;
+import io.millrace.kafka.ProcessLead;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.PortableDefinitions;
 import io.millrace.planner.catalog.ProjectCatalog;
@@ -228,6 +229,7 @@ final class LeaderImage implements ImageSource {
 
     @Override
     public ImageLog.Answer answer(ImageLog.Request request) throws InterruptedException {
+        ProcessLead.currentGate().confirm(ReadRules.ACKNOWLEDGED_TIMEOUT); // a successor may have acknowledged more
         List<ServedTable> tables = request.tables().stream()
                 .flatMap(name -> factory.servedTables().find(name).stream())
                 .toList();

@@ -7,7 +7,9 @@ import io.millrace.app.pipeline.RemovedStates;
 import io.millrace.app.rules.Protection;
 import io.millrace.app.verify.TableCheck;
 import io.millrace.connect.commits.CommitLog;
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.ProcessLead;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.serve.pipeline.ChangeControl;
@@ -375,6 +377,7 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     @Override
     public @Nullable PipelineStatus apply(String name, Action action) {
+        requireLead();
         if (elsewhere.has(name)) {
             return elsewhere.apply(name, action);
         }
@@ -431,7 +434,19 @@ public final class Service implements PipelineControl, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        requireLead();
         return supervisor.status();
+    }
+
+    /** Commands also work during an outage of the broker, so their writes do not tell. */
+    private static void requireLead() {
+        if (ProcessLead.currentGate().isSuperseded(Duration.ofSeconds(2))) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "Another process has taken over the project",
+                    "Send the command to that process.",
+                    null);
+        }
     }
 
     /** Ends all pipelines, side by side; within some seconds. Safe to call twice. */

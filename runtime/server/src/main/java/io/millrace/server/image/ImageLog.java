@@ -30,7 +30,7 @@ public final class ImageLog {
     public static final String IMAGES = InternalTopics.VERSION_PREFIX + "images";
 
     /** Written by replicas. The key is the {@link Heartbeat#process} that is to answer. */
-    public static final String REQUESTS = InternalTopics.VERSION_PREFIX + "read-requests";
+    public static final String REQUESTS = InternalTopics.READ_REQUESTS;
 
     public static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
