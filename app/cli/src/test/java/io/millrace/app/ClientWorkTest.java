@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
-import io.millrace.app.service.FolderClaim;
+import io.millrace.server.project.FolderClaim;
 import io.millrace.testkit.Await;
 import java.io.StringReader;
 import java.io.StringWriter;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
-import io.millrace.app.service.FolderClaim;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.serve.log.ExactJson;
+import io.millrace.server.project.FolderClaim;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

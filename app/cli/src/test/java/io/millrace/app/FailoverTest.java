@@ -2,9 +2,9 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.app.service.FolderClaim;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
+import io.millrace.server.project.FolderClaim;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.net.URI;

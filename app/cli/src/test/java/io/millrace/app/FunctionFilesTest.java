@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
-import io.millrace.app.service.FolderClaim;
+import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.app.service.FolderClaim;
+import io.millrace.server.project.FolderClaim;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.RequiredProgram;
 import java.nio.charset.StandardCharsets;

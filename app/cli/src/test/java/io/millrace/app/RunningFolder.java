@@ -3,9 +3,9 @@ package io.millrace.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.app.service.FolderClaim;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.serve.log.ExactJson;
+import io.millrace.server.project.FolderClaim;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;

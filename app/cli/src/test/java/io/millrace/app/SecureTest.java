@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
-import io.millrace.app.service.FolderClaim;
+import io.millrace.server.project.FolderClaim;
 import io.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.millrace.app.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.app.service.FolderClaim;
 import io.millrace.base.FileTrees;
 import io.millrace.base.HttpClients;
 import io.millrace.base.Json;
 import io.millrace.bench.run.ChildJvm;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -3,7 +3,7 @@ package io.millrace.app.command;
 import io.millrace.app.control.BrokerLoginOption;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.app.service.FolderClaim;
+import io.millrace.server.project.FolderClaim;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

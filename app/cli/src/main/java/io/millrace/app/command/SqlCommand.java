@@ -2,7 +2,6 @@ package io.millrace.app.command;
 
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.app.service.FolderClaim;
 import io.millrace.app.sql.Prompt;
 import io.millrace.app.sql.ResultFormat;
 import io.millrace.app.sql.StatementRunner;
@@ -10,6 +9,7 @@ import io.millrace.app.sql.StatementsOfStream;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.text.SqlFile;
+import io.millrace.server.project.FolderClaim;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,11 +1,11 @@
 package io.millrace.app.command;
 
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.app.service.FolderClaim;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.http.HttpListener;
+import io.millrace.server.project.FolderClaim;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.millrace.app.control;
 
-import io.millrace.app.service.FolderClaim;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.Topics;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
+import io.millrace.server.project.FolderClaim;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.millrace.app.control;
 
 import io.millrace.app.deploy.DeployedPipelines;
-import io.millrace.app.service.FolderClaim;
+import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

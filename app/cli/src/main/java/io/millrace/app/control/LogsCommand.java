@@ -2,11 +2,11 @@ package io.millrace.app.control;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.deploy.DeployedPipelines;
-import io.millrace.app.service.FolderClaim;
-import io.millrace.app.service.Journal;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.server.project.FolderClaim;
+import io.millrace.server.project.Journal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,6 @@
 package io.millrace.app.control;
 
 import io.millrace.app.pipeline.TopicColumns;
-import io.millrace.app.service.FolderClaim;
 import io.millrace.connect.registry.RegisteredSchema;
 import io.millrace.connect.registry.RegistryOptions;
 import io.millrace.connect.registry.SchemaRegistry;
@@ -9,6 +8,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.server.project.FolderClaim;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.millrace.app.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.deploy.DeployedPipelines;
-import io.millrace.app.service.FolderClaim;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.server.project.FolderClaim;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

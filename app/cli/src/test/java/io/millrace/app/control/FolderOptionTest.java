@@ -2,7 +2,7 @@ package io.millrace.app.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.app.service.FolderClaim;
+import io.millrace.server.project.FolderClaim;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

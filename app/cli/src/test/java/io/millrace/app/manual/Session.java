@@ -3,8 +3,8 @@ package io.millrace.app.manual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.app.Main;
-import io.millrace.app.service.FolderClaim;
 import io.millrace.connect.kafka.DefaultBroker;
+import io.millrace.server.project.FolderClaim;
 import io.millrace.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.millrace.app.projects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.app.service.FolderClaim;
 import io.millrace.base.FileTrees;
 import io.millrace.base.Threads;
+import io.millrace.server.project.FolderClaim;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.PostgresServer;
 import java.io.IOException;

@@ -53,7 +53,7 @@ final class CatchUpWatch {
     }
 
     /**
-     * See {@link io.millrace.app.service.RemotePipelines#presentInputRead}. Unlike the rest, it may be used by another thread.
+     * See {@link io.millrace.server.project.RemotePipelines#presentInputRead}. Unlike the rest, it may be used by another thread.
      *
      * @param job as it was last seen; null if it did not run
      */

@@ -60,7 +60,7 @@ record Deployment(
     /**
      * What a job that runs the native engine has besides; its jar has a {@link JobSpec}.
      *
-     * @param files named as for {@link io.millrace.app.service.RemotePipelines#hasFile}
+     * @param files named as for {@link io.millrace.server.project.RemotePipelines#hasFile}
      * @param start null until the state that it takes over has been uploaded
      * @param operator null on a session cluster
      */

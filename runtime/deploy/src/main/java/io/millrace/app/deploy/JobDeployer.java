@@ -4,13 +4,13 @@ import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.KafkaJobLog;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.PipelineRuntime;
-import io.millrace.app.service.Project;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.ChangePlan;
+import io.millrace.server.project.Project;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ public final class JobDeployer {
      * What a command names.
      *
      * @param name that of a new job
-     * @param files as for {@link io.millrace.app.service.RemotePipelines#hasFile}; empty for the whole project
+     * @param files as for {@link io.millrace.server.project.RemotePipelines#hasFile}; empty for the whole project
      * @param runFolders see {@link Project}
      */
     public record Target(

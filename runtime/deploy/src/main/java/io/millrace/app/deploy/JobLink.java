@@ -2,7 +2,6 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.KafkaJobLog;
-import io.millrace.app.service.RemotePipelines;
 import io.millrace.base.Threads;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.LogEnds;
@@ -20,6 +19,7 @@ import io.millrace.engine.run.Alignment;
 import io.millrace.engine.run.TableCalls;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
+import io.millrace.server.project.RemotePipelines;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

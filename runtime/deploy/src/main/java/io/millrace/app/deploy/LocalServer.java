@@ -1,10 +1,10 @@
 package io.millrace.app.deploy;
 
-import io.millrace.app.service.FolderClaim;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
-import io.millrace.app.service.RemotePipelines;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
+import io.millrace.server.project.RemotePipelines;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

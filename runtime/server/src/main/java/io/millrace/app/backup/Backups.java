@@ -1,8 +1,6 @@
 package io.millrace.app.backup;
 
 import io.millrace.app.pipeline.ResumedText;
-import io.millrace.app.service.FolderClaim;
-import io.millrace.app.service.Notices;
 import io.millrace.backbone.BrokerFiles;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Backoff;
@@ -12,6 +10,8 @@ import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.pipeline.BackupControl;
+import io.millrace.server.project.FolderClaim;
+import io.millrace.server.project.Notices;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.millrace.app.backup;
 
 import io.millrace.app.rules.Protection;
-import io.millrace.app.service.FolderClaim;
+import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

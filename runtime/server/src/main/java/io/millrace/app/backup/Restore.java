@@ -1,11 +1,11 @@
 package io.millrace.app.backup;
 
 import io.millrace.access.AccessFolder;
-import io.millrace.app.service.FolderClaim;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.FileTrees;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

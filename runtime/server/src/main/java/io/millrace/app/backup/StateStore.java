@@ -1,6 +1,5 @@
 package io.millrace.app.backup;
 
-import io.millrace.app.service.Notices;
 import io.millrace.base.Liveness;
 import io.millrace.base.ProcessGauges;
 import io.millrace.base.Threads;
@@ -10,6 +9,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StateMirror;
 import io.millrace.kafka.LeaderGate;
 import io.millrace.server.catalog.storage.CatalogKey;
+import io.millrace.server.project.Notices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.millrace.app.backup;
 
-import io.millrace.app.service.FolderClaim;
 import io.millrace.base.AtomicFile;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,161 @@
+package io.millrace.server.ddl;
+
+import io.millrace.data.MillraceException;
+import io.millrace.plan.OnChange;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.serve.pipeline.PipelineControl;
+import io.millrace.serve.pipeline.PipelineStatus.Problem;
+import io.millrace.serve.pipeline.PipelineStatus.State;
+import io.millrace.serve.table.ServedTables;
+import io.millrace.server.running.ProjectPipelineFactory;
+import io.millrace.server.running.RunningSql;
+import io.millrace.server.supervisor.NextVersion;
+import io.millrace.server.supervisor.Supervisor;
+import io.millrace.server.supervisor.SupervisorState;
+import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Waits until pipelines run what a client has defined, and passes its decisions on. Its methods throw {@code SqlFailure}. Thread-safe. */
+public final class DdlPipelines {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** A reader fails and is retried while a table that it reads is being replaced. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ProjectPipelineFactory factory;
+    private final Function<String, @Nullable Supervisor> supervisors;
+    private final PipelineControl control;
+
+    public DdlPipelines(
+            ProjectPipelineFactory factory,
+            Function<String, @Nullable Supervisor> supervisors,
+            PipelineControl control) {
+        this.factory = factory;
+        this.supervisors = supervisors;
+        this.control = control;
+    }
+
+    /** Returns the warnings, when the pipeline runs the SQL of its file. */
+    List<String> awaitRunning(Pipeline pipeline, OnChange choice, ProjectEdits.DdlClient client) {
+        String name = pipeline.name();
+        if (factory.plans().isRemote(pipeline)) {
+            return List.of(name + " runs on a cluster. A change reaches it with 'millrace deploy'.");
+        }
+        Problem waiting = awaitOutcome(name, client);
+        if (waiting != null && choice != OnChange.WAIT) {
+            control.apply(
+                    name,
+                    choice == OnChange.REBUILD ? PipelineControl.Action.REBUILD : PipelineControl.Action.KEEP_STATE);
+            waiting = awaitOutcome(name, client);
+        }
+        if (waiting != null) {
+            throw new SqlFailure(SqlState.NEEDS_DECISION, waiting.message(), waiting.hint());
+        }
+        return List.of();
+    }
+
+    /** Why it waits for a decision; null if it runs. */
+    private @Nullable Problem awaitOutcome(String name, ProjectEdits.DdlClient client) {
+        long startNanos = System.nanoTime();
+        while (true) {
+            Supervisor supervisor = supervisors.apply(name);
+            boolean isOverdue = System.nanoTime() - startNanos > RETRY_NANOS;
+            if (supervisor == null && isOverdue) {
+                throw failure(name + " does not run", "See 'millrace logs'.");
+            }
+            SupervisorState state = supervisor == null ? null : supervisor.stateAfterOrders();
+            if (supervisor != null && state != null) {
+                if (state.waiting() != null && state.fileProblem() == null) {
+                    return state.waiting();
+                }
+                requireNewest(state, isOverdue);
+                requireActive(state, isOverdue);
+                if (RunningSql.isShown(factory, supervisor, state)) {
+                    return null;
+                }
+            }
+            if (isOverdue) {
+                requireInputs(name, new HashSet<>());
+            }
+            client.checkCanceled();
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    /** Returns the warnings. Only a client that is redefining the table waits for longer than a read does. */
+    List<String> awaitCaughtUp(Pipeline pipeline, String table, OnChange choice, ProjectEdits.DdlClient client) {
+        ServedTables served = factory.servedTables();
+        while (true) {
+            List<String> warnings = awaitRunning(pipeline, choice, client);
+            try {
+                served.read(served.find(table).stream().toList(), true);
+                return warnings;
+            } catch (MillraceException e) {
+                if (!client.redefining().contains(table)) {
+                    return List.of("Table " + table + " is still catching up with its input.");
+                }
+            }
+            requireInputs(pipeline.name(), new HashSet<>());
+            client.checkCanceled();
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    /** Whether somebody has stopped it. */
+    boolean isStopped(Pipeline pipeline) {
+        Supervisor supervisor = supervisors.apply(pipeline.name());
+        return supervisor != null && supervisor.status().state() == State.STOPPED;
+    }
+
+    /** A pipeline does not catch up while one before it does not run. */
+    private void requireInputs(String reader, Set<String> seen) {
+        for (String table : factory.plans().readByName(reader)) {
+            for (String writer : factory.plans().catalog().writersOf(table)) {
+                if (seen.add(writer)) {
+                    Supervisor supervisor = supervisors.apply(writer);
+                    SupervisorState state = supervisor == null ? null : supervisor.stateAfterOrders();
+                    if (state != null) {
+                        requireActive(state, true);
+                    }
+                    requireInputs(writer, seen);
+                }
+            }
+        }
+    }
+
+    private static void requireNewest(SupervisorState state, boolean isOverdue) {
+        requireNo(state.fileProblem(), state.name(), true);
+        NextVersion next = state.next();
+        requireNo(next == null ? null : next.problem(), "the new version of " + state.name(), isOverdue);
+        if (state.isBack()) {
+            throw failure(
+                    "this version of " + state.name() + " was rolled back",
+                    "Send other SQL, or go forward with 'millrace rollback " + state.name() + "'.");
+        }
+    }
+
+    private static void requireActive(SupervisorState state, boolean isOverdue) {
+        requireNo(state.problem(), state.name(), isOverdue);
+        if (state.phase() == State.STOPPED) {
+            throw failure(state.name() + " is stopped", "Run 'millrace start " + state.name() + "'.");
+        }
+    }
+
+    private static void requireNo(@Nullable Problem problem, String subject, boolean isOverdue) {
+        if (problem != null && (isOverdue || problem.retryAtMillis() == null)) {
+            throw failure(subject + " does not run: " + problem.message(), problem.hint());
+        }
+    }
+
+    private static SqlFailure failure(String reason, @Nullable String hint) {
+        return new SqlFailure(SqlState.SQL_UNAVAILABLE, "the definition is saved, but " + reason, hint);
+    }
+}

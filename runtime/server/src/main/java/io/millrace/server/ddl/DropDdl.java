@@ -1,0 +1,101 @@
+package io.millrace.server.ddl;
+
+import io.millrace.app.rules.ProjectPolicies;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.server.catalog.Step;
+import io.millrace.server.running.ProjectPipelineFactory;
+import io.millrace.sql.edit.ProjectEdits;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Runs a client's {@code DROP} of relations, functions and schemas, as one change. For one statement. */
+final class DropDdl {
+    private final ProjectPipelineFactory factory;
+    private final FileChanges files;
+    private final ProjectCatalog catalog;
+    private final TableDdl tables;
+    private final IndexDdl indexes;
+
+    DropDdl(
+            ProjectPipelineFactory factory,
+            DefinitionFiles definitions,
+            FileChanges files,
+            ProjectEdits.DdlClient client) {
+        this.factory = factory;
+        this.files = files;
+        this.catalog = factory.plans().catalog();
+        this.tables = new TableDdl(factory, definitions, files, client);
+        this.indexes = new IndexDdl(factory, files, client);
+    }
+
+    /** @param dropped each has a file of its own */
+    void definitions(List<Definition> dropped) throws IOException {
+        Set<String> paths = new TreeSet<>();
+        for (Definition definition : dropped) {
+            paths.add(catalog.fileOf(definition).path());
+            if (definition.isEditable()) {
+                paths.addAll(tables.filesOwnedBy(DefinitionFiles.nameOf(definition)));
+            }
+        }
+        drop(dropped, paths);
+    }
+
+    /**
+     * Drops all that is in a schema, and returns its names.
+     *
+     * @param schemaFiles those that create the schema
+     */
+    List<String> schema(String schema, Set<String> schemaFiles) throws IOException {
+        Predicate<String> isMember = name -> name.startsWith(schema + ".");
+        List<Definition> members = catalog.definitions().all().stream()
+                .filter(each -> isMember.test(DefinitionFiles.nameOf(each)))
+                .toList();
+        Set<String> paths = new TreeSet<>(schemaFiles);
+        ProjectPolicies policies = new ProjectPolicies(factory.project().folder(), catalog, null);
+        for (Definition member : members) {
+            paths.add(files.ownFile(catalog, member));
+            for (ProjectPolicies.Declared policy : policies.of(DefinitionFiles.nameOf(member))) {
+                paths.add(PolicyDdl.ownFile(files, policy));
+            }
+        }
+        paths.addAll(tables.filesOfSequences(isMember, paths));
+        drop(members, paths);
+        return members.stream().map(DefinitionFiles::nameOf).distinct().sorted().toList();
+    }
+
+    private void drop(List<Definition> dropped, Set<String> paths) throws IOException {
+        List<Step> steps = new ArrayList<>();
+        Set<String> relations = new HashSet<>();
+        for (Definition definition : dropped) {
+            DefinitionFiles.requireUnused(factory, catalog, definition, "drop", dropped);
+            steps.addAll(deletionOf(catalog, definition));
+            if (definition.place().name().kind() == StatementNames.Kind.RELATION) {
+                relations.add(DefinitionFiles.nameOf(definition));
+            }
+        }
+        List<ProjectFile> changed = new ArrayList<>(indexes.withoutTables(catalog, relations));
+        paths.forEach(path -> changed.add(files.deleted(path)));
+        files.commit(changed, steps);
+    }
+
+    /** What deletes the rows, state and protection of a relation that has left the files. */
+    static List<Step> deletionOf(ProjectCatalog catalog, Definition relation) {
+        if (!relation.isMaintained() && !relation.isEditable()) {
+            return List.of();
+        }
+        String name = DefinitionFiles.nameOf(relation);
+        String pipeline = relation.isEditable()
+                ? null
+                : catalog.writerOf(relation.create()).map(Pipeline::name).orElse(name);
+        return List.of(new Step.DeleteTable(name, pipeline), new Step.SetProtection(name, null));
+    }
+}

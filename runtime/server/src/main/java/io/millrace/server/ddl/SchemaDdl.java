@@ -1,0 +1,115 @@
+package io.millrace.server.ddl;
+
+import io.millrace.base.SearchPath;
+import io.millrace.planner.ClientDdl;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.names.Directive;
+import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Runs a client's {@code CREATE SCHEMA} and {@code DROP SCHEMA}, and applies its search path to other DDL. */
+final class SchemaDdl {
+    private final ProjectCatalog catalog;
+    private final FileChanges files;
+    private final String text;
+    private final List<SqlStatement> statements;
+
+    SchemaDdl(ProjectCatalog catalog, FileChanges files, String text) {
+        this.catalog = catalog;
+        this.files = files;
+        this.text = text;
+        // A client's variables are not substituted.
+        Script script = files.file("statement", text.replace("${", "$${")).script();
+        this.statements = script == null ? List.of() : script.statements();
+    }
+
+    /** The statement with the schemas that its names have under a search path, since its file will have no such path. */
+    String qualified(SearchPath path) {
+        return statements.size() == 1 ? catalog.names().qualify(statements.get(0), path) : text;
+    }
+
+    /** Empty unless the statement is about a schema. */
+    Optional<ProjectEdits.Defined> run(Supplier<DropDdl> cascade) throws IOException {
+        Directive directive =
+                statements.size() == 1 ? Directive.of(statements.get(0)).orElse(null) : null;
+        if (directive instanceof Directive.CreateSchema create) {
+            return Optional.of(create(create));
+        }
+        return directive instanceof Directive.DropSchema drop
+                ? Optional.of(drop(drop, cascade.get()))
+                : Optional.empty();
+    }
+
+    private boolean exists(String schema) {
+        return schema.equals(SearchPath.PUBLIC) || catalog.names().schemas().contains(schema);
+    }
+
+    private ProjectEdits.Defined create(Directive.CreateSchema schema) throws IOException {
+        if (exists(schema.name())) {
+            return skipped(schema.name(), schema.isConditional(), SqlState.DUPLICATE_SCHEMA, "already exists");
+        }
+        String name = statements.get(0).dialect().quoted(schema.name());
+        files.write(files.file(files.freePath(schema.name()), "CREATE SCHEMA " + name + ";\n"));
+        return new ProjectEdits.Defined(schema.name(), List.of());
+    }
+
+    private ProjectEdits.Defined drop(Directive.DropSchema schema, DropDdl cascade) throws IOException {
+        String name = schema.name();
+        if (!exists(name)) {
+            return skipped(name, schema.isConditional(), SqlState.UNKNOWN_SCHEMA, "does not exist");
+        } else if (name.equals(SearchPath.PUBLIC)) {
+            throw new SqlFailure(SqlState.NOT_SUPPORTED, "schema \"public\" cannot be dropped");
+        }
+        List<String> members = catalog.names().defined().stream()
+                .map(StatementNames.Name::text)
+                .filter(member -> member.startsWith(name + "."))
+                .sorted()
+                .toList();
+        if (!members.isEmpty() && !schema.cascades()) {
+            throw new SqlFailure(
+                    SqlState.HAS_DEPENDENTS,
+                    "cannot drop schema \"" + name + "\" because it has " + String.join(", ", members),
+                    "Drop those first, or add CASCADE.");
+        }
+        Set<String> paths = new HashSet<>();
+        for (ProjectFile file : catalog.files()) {
+            if (ProjectNames.of(List.of(file.directives())).schemas().contains(name)) {
+                files.requireUnchanged(file);
+                if (!ClientDdl.isAlone(file.directives().get(0))) {
+                    throw new SqlFailure(
+                            SqlState.NOT_SUPPORTED,
+                            file.path() + " holds more than the definition of \"" + name + "\"",
+                            "Edit " + file.path() + " instead.");
+                }
+                paths.add(file.path());
+            }
+        }
+        if (!schema.cascades()) {
+            files.delete(paths);
+            return new ProjectEdits.Defined(name, List.of());
+        }
+        List<String> dropped = cascade.schema(name, paths);
+        return new ProjectEdits.Defined(
+                name, dropped.isEmpty() ? List.of() : List.of("drop cascades to " + String.join(", ", dropped)));
+    }
+
+    private static ProjectEdits.Defined skipped(String name, boolean isConditional, SqlState state, String reason) {
+        String message = "schema \"" + name + "\" " + reason;
+        if (!isConditional) {
+            throw new SqlFailure(state, message);
+        }
+        return new ProjectEdits.Defined(name, List.of(message + ", skipping"));
+    }
+}

@@ -1,0 +1,80 @@
+package io.millrace.server.ddl;
+
+import io.millrace.base.SearchPath;
+import io.millrace.planner.TypeStatements;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Runs a client's {@code CREATE}, {@code ALTER} or {@code DROP} of a type or a domain. */
+record TypeDdl(ProjectCatalog catalog, FileChanges files) {
+    ProjectEdits.Defined run(SqlStatement statement) throws IOException {
+        SqlStatement resolved = catalog.names().resolve(statement, SearchPath.DEFAULT);
+        StatementNames.Mention subject = StatementNames.subject(resolved).orElseThrow();
+        String name = subject.name().text();
+        Definition existing = catalog.definitions().resolve(subject).orElse(null);
+        boolean creates = statement.kind() == StatementKind.CREATE_TYPE;
+        if (existing == null && !creates && statement.hasLeading("IF")) {
+            return new ProjectEdits.Defined(name, List.of("type \"" + name + "\" does not exist, skipping"));
+        } else if (creates != (existing == null)) {
+            throw new SqlFailure(
+                    creates ? SqlState.DUPLICATE_OBJECT : SqlState.UNKNOWN_SETTING,
+                    "type \"" + name + (creates ? "\" already exists" : "\" does not exist"));
+        }
+        var unused = TypeStatements.apply(TypeStatements.of(catalog.definitions()), resolved);
+        if (existing == null) {
+            TableDdl.requireFileName(name);
+            files.write(files.file(files.freePath(name), statement.text() + ";\n"));
+        } else if (statement.kind() == StatementKind.ALTER) {
+            files.write(files.appended(catalog.fileOf(existing), statement.text()));
+        } else {
+            drop(existing);
+        }
+        return new ProjectEdits.Defined(name, List.of());
+    }
+
+    private void drop(Definition type) throws IOException {
+        StatementNames.Name name = type.place().name();
+        List<String> users = catalog.definitions().all().stream()
+                .filter(other -> !other.equals(type)
+                        && catalog.definitions().needs(other.create()).stream()
+                                .anyMatch(use -> use.name().equals(name)))
+                .map(other -> other.place().name().text())
+                .toList();
+        ProjectFile file = catalog.fileOf(type);
+
+        if (!users.isEmpty()) {
+            throw new SqlFailure(
+                    SqlState.HAS_DEPENDENTS,
+                    "cannot drop type \"" + name.text() + "\" because it is used by " + String.join(", ", users),
+                    "Drop or change those first. CASCADE does not do that.");
+        } else if (!isAlone(type)) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    file.path() + " holds more than the definition of \"" + name.text() + "\"",
+                    "Edit " + file.path() + " instead.");
+        }
+        files.requireUnchanged(file);
+        files.delete(Set.of(file.path()));
+    }
+
+    /** Whether its file has only its own statements. */
+    static boolean isAlone(Definition type) {
+        StringBuilder rest = new StringBuilder(type.file().text());
+        type.statements().forEach(own -> IntStream.range(
+                        own.position().offset(),
+                        own.endOffset(own.tokens().get(own.tokens().size() - 1)))
+                .forEach(at -> rest.setCharAt(at, ' ')));
+        return rest.toString().matches("[\\s;]*");
+    }
+}

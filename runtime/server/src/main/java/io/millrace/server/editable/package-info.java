@@ -1,0 +1,3 @@
+/** Writes, checks and repairs the topics of editable tables. */
+@org.jspecify.annotations.NullMarked
+package io.millrace.server.editable;

@@ -1,0 +1,250 @@
+package io.millrace.server.running;
+
+import io.millrace.engine.align.Read;
+import io.millrace.engine.align.TablePoint;
+import io.millrace.engine.align.Timeline;
+import io.millrace.kafka.ProcessLead;
+import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.planner.PortableDefinitions;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.RelationInputs;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.serve.table.RowPolicies;
+import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.serve.table.TableState;
+import io.millrace.server.catalog.CatalogImage;
+import io.millrace.server.catalog.Step;
+import io.millrace.server.image.ImageLog;
+import io.millrace.server.image.ImageSource;
+import io.millrace.server.image.ReadImage;
+import io.millrace.server.image.ReadRules;
+import io.millrace.server.image.ReadSchema;
+import io.millrace.server.image.TableCondition;
+import io.millrace.server.image.TableStatus;
+import io.millrace.sql.table.ProjectRelations;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the {@link ReadImage} of the project that runs here, and waits for its pipelines on behalf of replicas. */
+public final class LeaderImage implements ImageSource {
+    /** A larger frontier, as of a table over many files, is sent only on request. */
+    private static final int MAX_PUBLISHED_SOURCES = 512;
+
+    private final String projectId;
+    private final ProjectPipelineFactory factory;
+    private final Timeline timeline;
+    private final TableWarnings conditions;
+    private final BooleanSupplier isStarting;
+    private final boolean hasStrictDialect;
+
+    // Of the thread that captures.
+    private final Map<String, KnownPoint> points = new HashMap<>();
+    private @Nullable KnownSchema schema;
+    private @Nullable ReadImage committed;
+
+    private record KnownPoint(TablePoint own, TablePoint anonymous) {}
+
+    /** @param names those of the relations that may be served; null if a file cannot be read */
+    private record KnownSchema(
+            ProjectCatalog catalog,
+            long tablesRevision,
+            ReadSchema schema,
+            @Nullable Set<String> names) {}
+
+    public LeaderImage(
+            String projectId,
+            ProjectPipelineFactory factory,
+            TableWarnings conditions,
+            BooleanSupplier isStarting,
+            boolean hasStrictDialect) {
+        this.projectId = projectId;
+        this.factory = factory;
+        this.timeline = factory.graph().timeline();
+        this.conditions = conditions;
+        this.isStarting = isStarting;
+        this.hasStrictDialect = hasStrictDialect;
+    }
+
+    @Override
+    public String projectId() {
+        return projectId;
+    }
+
+    @Override
+    public @Nullable ReadImage capture() {
+        CatalogImage before = factory.catalog().image();
+        if (before.transactions().isEmpty() && !before.hasUnfinishedChange()) {
+            ReadImage image = current(before.revision());
+            // DDL is recorded before it takes effect, so an unchanged revision shows that none has begun meanwhile.
+            if (factory.catalog().image().revision() == before.revision()) {
+                committed = image;
+                return image;
+            }
+        }
+        ReadImage last = committed;
+        return last == null
+                ? null
+                : last.during(
+                        factory.servedTables().policies(),
+                        statuses(last.tables().keySet(), this::publishedPoint));
+    }
+
+    private ReadImage current(long revision) {
+        boolean hasStarted = !isStarting.getAsBoolean();
+        KnownSchema known = schema(hasStarted);
+        List<ServedTable> written = factory.written();
+        RowPolicies policies = factory.servedTables().policies();
+        Map<String, ReadImage.Table> tables = new HashMap<>();
+        written.forEach(table -> tables.put(table.descriptor().name(), ReadImage.Table.of(table, policies)));
+        // A rename of an editable table that waits is recognized by the entry of the old name.
+        boolean isSettled = hasStarted && factory.editable().problem() == null;
+        return new ReadImage(
+                revision,
+                known.schema(),
+                tables,
+                statuses(tables.keySet(), this::publishedPoint),
+                isSettled ? known.names() : null);
+    }
+
+    /** Plans add the columns of sources. While the project starts they arrive constantly, so they are taken once, afterwards. */
+    private KnownSchema schema(boolean hasStarted) {
+        ProjectCatalog catalog = factory.plans().catalog();
+        long tablesRevision = hasStarted ? factory.servedTables().revision() : -1;
+        KnownSchema known = schema;
+        if (known == null || !known.catalog().equals(catalog) || known.tablesRevision() != tablesRevision) {
+            ReadSchema taken = schemaOf(catalog);
+            Set<String> names = taken.relations().stream()
+                    .filter(relation -> relation.kind() != ProjectRelations.Kind.VIEW)
+                    .map(ReadSchema.Relation::name)
+                    .collect(Collectors.toUnmodifiableSet());
+            known = new KnownSchema(
+                    catalog,
+                    tablesRevision,
+                    taken,
+                    catalog.files().stream().allMatch(file -> file.error() == null) ? names : null);
+            schema = known;
+            points.clear();
+        }
+        return known;
+    }
+
+    private ReadSchema schemaOf(ProjectCatalog catalog) {
+        PortableDefinitions definitions = catalog.forReads().portable();
+        RelationInputs inputs = new RelationInputs(catalog);
+        Map<String, PlannedTable> planned = new HashMap<>();
+        factory.graph().newestVersions().forEach(script -> script.tables()
+                .forEach(table -> planned.putIfAbsent(table.name(), table)));
+        List<ReadSchema.Relation> relations = DefinedRelations.relationsOf(catalog).stream()
+                .map(relation -> new ReadSchema.Relation(
+                        relation.name(),
+                        relation.kind(),
+                        definitions.views().containsKey(relation.name()) ? relation.query() : "",
+                        relation.kind().isServed()
+                                ? List.of()
+                                : columns(catalog, relation.name(), planned.get(relation.name())),
+                        inputs.direct(relation.name())))
+                .toList();
+        Map<String, String> variables = factory.project().variables();
+        return new ReadSchema(
+                SqlDialect.of(variables),
+                hasStrictDialect,
+                ClientTypes.of(variables),
+                catalog.names().schemas(),
+                relations,
+                definitions);
+    }
+
+    private static List<ReadSchema.Column> columns(
+            ProjectCatalog catalog, String name, @Nullable PlannedTable planned) {
+        return planned == null
+                ? catalog.forReads().declaredColumns(name).stream()
+                        .map(column -> new ReadSchema.Column(column.getKey(), column.getValue()))
+                        .toList()
+                : DefinedRelations.descriptor(name, planned).columns().stream()
+                        .map(column -> new ReadSchema.Column(column.name(), column.type()))
+                        .toList();
+    }
+
+    private @Nullable TablePoint publishedPoint(String topic) {
+        TablePoint point = timeline.lastPoint(topic);
+        if (point == null || point.frontier().size() > MAX_PUBLISHED_SOURCES) {
+            return null;
+        }
+        KnownPoint known = points.get(topic);
+        if (known == null || !known.own().equals(point)) {
+            known = new KnownPoint(point, point.anonymous());
+            points.put(topic, known);
+        }
+        return known.anonymous();
+    }
+
+    /** @param pointOf by topic */
+    private Map<String, TableStatus> statuses(
+            Collection<String> names, Function<String, @Nullable TablePoint> pointOf) {
+        CatalogImage catalog = factory.catalog().image();
+        List<Step> undo = catalog.undoOfOthers("");
+        boolean isChanging = !undo.isEmpty() || catalog.hasUnfinishedChange();
+        Map<String, TableStatus> statuses = new HashMap<>();
+        for (String name : names) {
+            if (isChanging && (catalog.locks(name) || undo.stream().anyMatch(step -> step.overwrites(name)))) {
+                statuses.put(name, TableStatus.of(new TableCondition.Altered()));
+            } else {
+                factory.servedTables()
+                        .find(name)
+                        .ifPresent(table -> statuses.put(
+                                name,
+                                status(table, pointOf.apply(table.descriptor().topic()))));
+            }
+        }
+        return statuses;
+    }
+
+    private TableStatus status(ServedTable table, @Nullable TablePoint point) {
+        TableDescriptor descriptor = table.descriptor();
+        List<TableCondition> all = new ArrayList<>(conditions.of(descriptor));
+        all.addAll(conditions.ofPoint(descriptor));
+        if (table.isHeld() || table.state().word() == TableState.Word.CATCHING_UP) {
+            all.add(new TableCondition.Refilling());
+        }
+        if (factory.servedTables().policies().heldBack().contains(descriptor.name())) {
+            all.add(new TableCondition.EarlierPolicies());
+        }
+        return new TableStatus(
+                all,
+                timeline.writerOf(descriptor.topic()),
+                timeline.writerWithoutPoint(descriptor.topic()) != null,
+                point);
+    }
+
+    @Override
+    public ImageLog.Answer answer(ImageLog.Request request) throws InterruptedException {
+        ProcessLead.currentGate().confirm(ReadRules.ACKNOWLEDGED_TIMEOUT); // a successor may have acknowledged more
+        List<ServedTable> tables = request.tables().stream()
+                .flatMap(name -> factory.servedTables().find(name).stream())
+                .toList();
+        Read read = timeline.read(ReservedPoint.topics(tables));
+        Duration timeout = Duration.ofMillis(
+                Math.max(0, Math.min(request.timeoutMillis(), ReadRules.ACKNOWLEDGED_TIMEOUT.toMillis())));
+        boolean wantsPoint = request.goal() == ImageLog.Goal.POINT;
+        boolean isReached =
+                wantsPoint ? read.awaitPoint((topic, ends) -> {}, timeout) : read.awaitAcknowledged(timeout);
+        return new ImageLog.Answer(
+                request.id(),
+                isReached && tables.size() == request.tables().size(),
+                statuses(request.tables(), topic -> {
+                    TablePoint point = wantsPoint ? read.pointOf(topic) : timeline.lastPoint(topic);
+                    return point == null ? null : point.anonymous();
+                }));
+    }
+}

@@ -1,0 +1,70 @@
+package io.millrace.server.running;
+
+import io.millrace.data.Secrets;
+import io.millrace.engine.align.Timeline;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlWarning;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.image.TableCondition;
+import io.millrace.server.project.ProjectGraph;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tells the readers of a table why it may not equal its query, although it is current.
+ *
+ * @param script that of a pipeline behind the table
+ */
+public record ResultWarnings(TableDescriptor table, PlannedScript script, Timeline timeline) {
+    /** @param counts the rows that an error leaves out, by table */
+    List<TableCondition> leftOut(String pipeline, Map<String, Long> counts) {
+        List<TableCondition> conditions = new ArrayList<>();
+        for (PlannedTable written : counts.isEmpty() ? List.<PlannedTable>of() : contributing()) {
+            Long count = counts.get(written.name());
+            if (count != null) {
+                conditions.add(new TableCondition.RowsLeftOut(pipeline, count, isOwn(written) ? null : written.name()));
+            }
+        }
+        return conditions;
+    }
+
+    /** @param caveats see {@link io.millrace.dataflow.Source#caveats} */
+    List<TableCondition> differences(List<String> caveats) {
+        return caveats.isEmpty() || !script.sql().contains(SqlDialect.MARK)
+                ? List.of()
+                : caveats.stream()
+                        .<TableCondition>map(caveat -> new TableCondition.DiffersFromPostgres(Secrets.hide(caveat)))
+                        .toList();
+    }
+
+    List<TableCondition> frozenClocks() {
+        return script.warnings().isEmpty()
+                ? List.of()
+                : contributing().stream()
+                        .filter(written -> hasFrozenClock(script, written.name()))
+                        .<TableCondition>map(
+                                written -> new TableCondition.FrozenClock(isOwn(written) ? null : written.name()))
+                        .toList();
+    }
+
+    public static boolean hasFrozenClock(PlannedScript script, String table) {
+        return script.warnings().stream()
+                .anyMatch(warning -> warning.kind() == SqlWarning.Kind.CLOCK
+                        && (warning.table() == null || table.equals(warning.table())));
+    }
+
+    /** The script's tables that this one is, or is computed from. */
+    private List<PlannedTable> contributing() {
+        return script.sinks().stream()
+                .filter(written -> written.isServed()
+                        && (isOwn(written) || timeline.isReadBehind(ProjectGraph.topic(written), table.topic())))
+                .toList();
+    }
+
+    private boolean isOwn(PlannedTable written) {
+        return ProjectGraph.topic(written).equals(table.topic());
+    }
+}

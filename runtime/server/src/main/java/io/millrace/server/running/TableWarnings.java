@@ -1,0 +1,122 @@
+package io.millrace.server.running;
+
+import io.millrace.app.pipeline.LayeredFreshness;
+import io.millrace.engine.align.Timeline;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.serve.pipeline.Freshness;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.image.TableCondition;
+import io.millrace.server.project.ProjectGraph;
+import io.millrace.server.project.RemotePipelines;
+import io.millrace.server.supervisor.Supervisor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the conditions of a table, for reads here and for replicas: what is wrong with the pipelines behind it, whether they run here or in a job. Thread-safe. */
+public final class TableWarnings {
+
+    private final Timeline timeline;
+    private final LayeredFreshness layers;
+    private final Function<String, @Nullable Supervisor> supervisors;
+    private final RemotePipelines elsewhere;
+
+    /** @param script null if no version has started */
+    private record PipelineFacts(
+            Freshness freshness,
+            @Nullable PlannedScript script,
+            Map<String, Long> leftOutRows,
+            List<String> caveats,
+            boolean hasFaultyPlan) {}
+
+    /** @param supervisors by pipeline */
+    public TableWarnings(
+            ProjectGraph graph, Function<String, @Nullable Supervisor> supervisors, RemotePipelines elsewhere) {
+        this.timeline = graph.timeline();
+        this.layers = graph.freshness();
+        this.supervisors = supervisors;
+        this.elsewhere = elsewhere;
+    }
+
+    List<TableCondition> of(TableDescriptor table) {
+        Map<String, Freshness> freshness = new TreeMap<>();
+        List<TableCondition> conditions = new ArrayList<>();
+        for (String pipeline : new TreeSet<>(timeline.pipelinesBehind(table.topic()))) {
+            PipelineFacts facts = factsOf(pipeline);
+            freshness.put(pipeline, facts.freshness());
+            if (facts.script() != null) {
+                ResultWarnings results = new ResultWarnings(table, facts.script(), timeline);
+                conditions.addAll(results.leftOut(pipeline, facts.leftOutRows()));
+                conditions.addAll(results.differences(facts.caveats()));
+                conditions.addAll(results.frozenClocks());
+            }
+            if (facts.hasFaultyPlan()) {
+                conditions.add(new TableCondition.FaultyPlan(pipeline));
+            }
+        }
+        conditions.addAll(0, staleness(table, freshness));
+        return conditions;
+    }
+
+    /** Why the present rows of a table belong to no single point. */
+    List<TableCondition> ofPoint(TableDescriptor table) {
+        if (timeline.isBetweenPoints(table.topic())) {
+            return List.of(new TableCondition.BetweenPoints());
+        }
+        return timeline.mixesPoints(table.topic()) ? List.of(new TableCondition.MixedPoints()) : List.of();
+    }
+
+    private PipelineFacts factsOf(String pipeline) {
+        Supervisor local = supervisors.apply(pipeline);
+        if (local != null) {
+            return new PipelineFacts(
+                    local.freshness(),
+                    local.runningScript(),
+                    local.leftOutRows(),
+                    timeline.caveatsOf(pipeline),
+                    local.hasFaultyPlan());
+        }
+        RemotePipelines.Hosted hosted = elsewhere.hosted().get(pipeline);
+        return new PipelineFacts(
+                elsewhere.freshness(pipeline),
+                hosted == null ? null : hosted.script(),
+                elsewhere.leftOutRows(pipeline),
+                elsewhere.caveats(pipeline),
+                false);
+    }
+
+    /** The readers of a pipeline that is stalled or behind are stale too. Only the cause is named. */
+    private List<TableCondition> staleness(TableDescriptor table, Map<String, Freshness> own) {
+        List<TableCondition> conditions = new ArrayList<>();
+        Map<String, Long> stopped = timeline.stoppedBehind(table.topic());
+        stopped.forEach((pipeline, since) -> conditions.add(stopped(pipeline, since)));
+        boolean hasStall = own.values().stream().anyMatch(Freshness::isStalled);
+        Map<String, Freshness> ages = hasStall ? own : new TreeMap<>(layers.observe(own, System.currentTimeMillis()));
+        ages.forEach((pipeline, freshness) -> {
+            boolean isCause = hasStall
+                    ? freshness.isStalled()
+                    : freshness.isStale()
+                            && timeline.writersReadBy(pipeline).stream()
+                                    .noneMatch(writer -> ages.getOrDefault(writer, Freshness.CURRENT)
+                                            .isStale());
+            if (isCause && !stopped.containsKey(pipeline)) {
+                conditions.add(
+                        hasStall
+                                ? new TableCondition.Stalled(pipeline, freshness.sinceMillis())
+                                : new TableCondition.Behind(pipeline, freshness.sinceMillis()));
+            }
+        });
+        return conditions;
+    }
+
+    private TableCondition stopped(String pipeline, long sinceMillis) {
+        Supervisor supervisor = supervisors.apply(pipeline);
+        return supervisor != null && supervisor.isActive()
+                ? new TableCondition.Starting(pipeline, sinceMillis)
+                : new TableCondition.Stopped(pipeline, sinceMillis);
+    }
+}
