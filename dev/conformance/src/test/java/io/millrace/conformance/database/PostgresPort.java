@@ -1,6 +1,7 @@
 package io.millrace.conformance.database;
 
 import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.planner.ProjectDefinitions;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
@@ -74,7 +75,7 @@ final class PostgresPort implements AutoCloseable {
                         List.of(new SqlFile("types", String.join(";", PostgresTables.TYPES))),
                         SqlDialect.POSTGRES.asVariables()),
                 true);
-        return new ReadDefinitions(all, Set.of());
+        return new ProjectDefinitions(all, Set.of());
     }
 
     private static String storedType(String name) {
@@ -254,6 +255,11 @@ final class PostgresPort implements AutoCloseable {
         @Override
         public Defined define(String text, DdlClient client) {
             throw SqlFailure.readOnly("DDL");
+        }
+
+        @Override
+        public boolean hasStrictDialect() {
+            return false;
         }
 
         @Override

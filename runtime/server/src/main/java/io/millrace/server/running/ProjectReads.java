@@ -12,6 +12,7 @@ import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.server.image.AgreedVersions;
 import io.millrace.server.image.ReadRules;
 import io.millrace.server.image.TableCondition;
 import java.time.Duration;
