@@ -70,9 +70,7 @@ class SharedMechanismsTest {
     void filesAreReplacedByAtomicFile() {
         assertThat(callers("java.nio.file.Files", "move"))
                 .containsOnly(
-                        "AtomicFile",
-                        "FolderTable", // an Iceberg commit must fail, not replace, if the target exists
-                        "FileChanges"); // so must the file of a new definition
+                        "AtomicFile", "FolderTable"); // an Iceberg commit must fail, not replace, if the target exists
         assertThat(callers("java.io.File", "renameTo")).isEmpty();
     }
 

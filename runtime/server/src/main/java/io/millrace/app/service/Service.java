@@ -310,7 +310,7 @@ public final class Service implements PipelineControl, AutoCloseable {
         image = new LeaderImage(
                 projectId(project, log),
                 factory,
-                new TableWarnings(factory.graph(), supervisors::get, elsewhere),
+                new TableWarnings(factory.graph(), store, supervisors::get, elsewhere),
                 () -> startup() != null,
                 isDialectStrict);
         checks = new ProjectChecks(factory, this::statuses, elsewhere);

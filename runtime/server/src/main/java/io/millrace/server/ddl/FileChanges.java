@@ -236,16 +236,18 @@ final class FileChanges {
             if (!Files.isWritable(Objects.requireNonNull(place.getParent()))) {
                 throw new AccessDeniedException(place.toString());
             }
-            String text = file.source().text();
-            edits.put(
-                    file.path(),
-                    new Step.FileEdit(file.path(), FolderCopy.textOf(place), text.isEmpty() ? null : text));
-        }
-        for (ProjectFile old : before.files()) {
-            if (edits.containsKey(old.path())) {
+            ProjectFile old = before.files().stream()
+                    .filter(each -> each.path().equals(file.path()))
+                    .findFirst()
+                    .orElse(null);
+            String oldText = old == null ? null : FolderCopy.textOf(place);
+            if (old != null) {
                 requireUnchanged(old);
             }
+            String text = file.source().text();
+            edits.put(file.path(), new Step.FileEdit(file.path(), oldText, text.isEmpty() ? null : text));
         }
+
         requireCommittedInputs(after, changed);
         return new Step.WriteFiles(List.copyOf(edits.values()));
     }

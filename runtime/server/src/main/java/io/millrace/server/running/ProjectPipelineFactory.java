@@ -271,7 +271,7 @@ public final class ProjectPipelineFactory implements PipelineFactory {
     /** Has reads of served tables agree on points (see {@link ProjectReads}), and pipelines wait for their tables. */
     public void alignReads(Function<String, @Nullable Supervisor> supervisors, RemotePipelines elsewhere) {
         served.setReadPoints(
-                new ProjectReads(graph.timeline(), served, new TableWarnings(graph, supervisors, elsewhere)));
+                new ProjectReads(graph.timeline(), served, new TableWarnings(graph, catalog, supervisors, elsewhere)));
         graph.timeline().holdWritersWhile(served::isBehind);
     }
 

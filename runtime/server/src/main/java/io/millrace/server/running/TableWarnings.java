@@ -2,9 +2,11 @@ package io.millrace.server.running;
 
 import io.millrace.app.pipeline.LayeredFreshness;
 import io.millrace.engine.align.Timeline;
+import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.catalog.CatalogStore;
 import io.millrace.server.image.TableCondition;
 import io.millrace.server.project.ProjectGraph;
 import io.millrace.server.project.RemotePipelines;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class TableWarnings {
 
     private final Timeline timeline;
+    private final CatalogStore catalog;
     private final LayeredFreshness layers;
     private final Function<String, @Nullable Supervisor> supervisors;
     private final RemotePipelines elsewhere;
@@ -35,8 +38,12 @@ public final class TableWarnings {
 
     /** @param supervisors by pipeline */
     public TableWarnings(
-            ProjectGraph graph, Function<String, @Nullable Supervisor> supervisors, RemotePipelines elsewhere) {
+            ProjectGraph graph,
+            CatalogStore catalog,
+            Function<String, @Nullable Supervisor> supervisors,
+            RemotePipelines elsewhere) {
         this.timeline = graph.timeline();
+        this.catalog = catalog;
         this.layers = graph.freshness();
         this.supervisors = supervisors;
         this.elsewhere = elsewhere;
@@ -56,6 +63,11 @@ public final class TableWarnings {
             }
             if (facts.hasFaultyPlan()) {
                 conditions.add(new TableCondition.FaultyPlan(pipeline));
+            }
+        }
+        for (String altered : catalog.image().convertedTables()) {
+            if (altered.equals(table.name()) || timeline.isReadBehind(ServedFormat.topic(altered), table.topic())) {
+                conditions.add(new TableCondition.Uncommitted(altered));
             }
         }
         conditions.addAll(0, staleness(table, freshness));
