@@ -203,6 +203,9 @@ class RefactoringTest extends RefactoringCase {
         write("$views.sql", project.formatted("booked", "cost", "sums", "branch"));
         write("$ship.sql", ship.formatted("booked", "cost"));
         up = new RunningFolder(folder);
+        RunningFolder.until(
+                "it is still stopped", () -> up.text("/api/pipelines").contains("\"stopped\""));
+        up.post(named("/api/pipelines/$ship/start"), Map.of());
         sell(16);
         awaitRows("$both", "155");
         awaitRows("$sums", "north 31");

@@ -8,6 +8,8 @@ import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.ServedFormat;
 import io.millrace.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,7 +164,9 @@ class VersionsTest {
             awaitTotals(Map.of("a", 30, "c", 10));
         }
         try (Topics topics = Topics.of(broker)) {
-            assertThat(topics.list()).noneMatch(topic -> topic.startsWith("millrace.version"));
+            assertThat(topics.list())
+                    .noneMatch(topic -> topic.equals(InternalTopics.VERSIONS)
+                            || ServedFormat.isVersionTopic(topic, ServedFormat.topic("totals")));
         }
     }
 

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -95,7 +94,9 @@ public final class FolderCopy implements WorkingCopy {
     @Override
     public long revision() {
         if (revision < 0) {
-            String text = Objects.requireNonNullElse(textOf(revisionFile), "").strip();
+            String text = Files.exists(revisionFile)
+                    ? String.valueOf(textOf(revisionFile)).strip()
+                    : "";
             revision = text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
         }
         return revision;
@@ -103,7 +104,7 @@ public final class FolderCopy implements WorkingCopy {
 
     @Override
     public void setRevision(long newRevision) {
-        if (Files.isWritable(Files.exists(marks) ? marks : folder)) { // a read-only folder counts as new at each start
+        if (Files.isDirectory(marks) && Files.isWritable(marks)) { // or else it counts as new at each start
             store(revisionFile, newRevision + "\n");
         }
         revision = newRevision;
