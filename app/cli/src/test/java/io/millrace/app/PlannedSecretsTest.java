@@ -51,22 +51,22 @@ class PlannedSecretsTest {
     @Tag("programs")
     void theTablesOfACatalogGetItsReferences() throws Exception {
         try (PostgresServer database = PostgresServer.start()) {
-            database.execute("CREATE ROLE shop LOGIN SUPERUSER PASSWORD 'it''s-hidden'; CREATE TABLE items (id int)");
+            database.execute("CREATE ROLE zq_4 LOGIN SUPERUSER PASSWORD 'it''s-hidden'; CREATE TABLE items (id int)");
             String server = "jdbc:postgresql://127.0.0.1:" + database.port();
             String url = reference("url", server);
-            String user = reference("user", "shop");
+            String user = reference("user", "zq_4");
             String password = reference("password", "it's-hidden");
 
             PlannedScript script = plan("""
                     CREATE CATALOG db WITH ('type' = 'jdbc', 'base-url' = '%s', 'default-database' = 'postgres', 'username' = '%s', 'password' = '%s');
                     CREATE TABLE copied LIKE db.postgres.items;
-                    CREATE TABLE shown (id INT) WITH ('connector' = 'print', 'print-identifier' = 'shop');
+                    CREATE TABLE shown (id INT) WITH ('connector' = 'print', 'print-identifier' = 'zq_4');
                     INSERT INTO shown SELECT id FROM db.postgres.items UNION ALL SELECT id FROM copied""".formatted(url, user, password));
 
             assertThat(Json.mapper().writeValueAsString(script)).doesNotContain("s-hidden", server);
             assertThat(script.sources()).hasSize(2).allSatisfy(table -> assertThat(table.options())
                     .containsAllEntriesOf(Map.of("url", url + "/postgres", "username", user, "password", password)));
-            assertThat(script.planJson()).contains(password, "\"print-identifier\" : \"shop\"");
+            assertThat(script.planJson()).contains(password, "\"print-identifier\" : \"zq_4\"");
         }
     }
 }
