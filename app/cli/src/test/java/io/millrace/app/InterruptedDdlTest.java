@@ -58,10 +58,8 @@ class InterruptedDdlTest {
             assertThat(db.run("""
                     BEGIN; ALTER TABLE prices ADD tier int DEFAULT 7; ALTER TABLE prices ALTER amount TYPE int; CREATE TABLE scratch (id serial);\
                      CREATE INDEX ON prices (tier) ;; B: BEGIN; ALTER TABLE stock ALTER n TYPE int USING n * 2; TRUNCATE stock RESTART IDENTITY""")).isEqualTo("0 0 0 0 0 0 0 0");
-            for (String table : List.of("prices", "total")) {
-                RunningFolder.until(table + " warns", () -> killed.text("/api/tables/" + table)
-                        .contains("ALTER TABLE of prices that is not committed"));
-            }
+            killed.awaitRows("prices", "1 19.99");
+            killed.awaitRows("total", "1999");
         }
 
         try (RunningFolder up = new RunningFolder(folder, 3);

@@ -155,9 +155,9 @@ class ReplicaTest {
         awaitAnswer(replica, "TABLE fees", "19.99");
         run(leader, "BEGIN");
         run(leader, "ALTER TABLE fees ALTER fee TYPE int");
-        awaitAnswer(replica, "TABLE fees", "55000");
-        run(leader, "ROLLBACK");
-        awaitAnswer(replica, "TABLE fees", "19.99");
+        assertThat(answer(replica, "TABLE fees")).contains("19.99");
+        run(leader, "COMMIT");
+        awaitAnswer(replica, "TABLE fees", "20");
 
         run(leader, "BEGIN");
         run(leader, "CREATE VIEW draft AS SELECT count(*) FROM orders");

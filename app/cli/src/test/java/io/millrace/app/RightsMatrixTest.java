@@ -582,11 +582,6 @@ class RightsMatrixTest {
         }
 
         @Override
-        public Defined define(String text, DdlClient client) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public boolean allowsAnonymousDdl() {
             return false;
         }

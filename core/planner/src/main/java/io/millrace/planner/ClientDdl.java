@@ -178,6 +178,25 @@ public record ClientDdl(
                 .substring(create.position(reader.peek()).offset(), create.endOffset(tokens.get(tokens.size() - 1))));
     }
 
+    /** A client's materialized view as a plain view with the same columns, without its options and its key. */
+    public static String asPlainView(SqlStatement create) {
+        List<SqlToken> tokens = create.tokens();
+        Reader reader = new Reader(create);
+        while (!reader.take("VIEW") && !reader.take("TABLE")) {
+            reader.skip();
+        }
+        int start = create.position(reader.peek()).offset();
+        while (!reader.peek().isWord("AS")
+                && !reader.peek().isWord("WITH")
+                && !tokens.get(tokens.indexOf(reader.peek()) + 1).isWord("PRIMARY")) {
+            reader.skip();
+        }
+        return "CREATE VIEW "
+                + create.file()
+                        .text()
+                        .substring(start, create.position(reader.peek()).offset()) + " AS " + queryOf(create) + ";";
+    }
+
     /** A statement in Flink's dialect whose plan gives every change of a table or view to one sink. */
     public static String readerOf(String name) {
         return collecting("SELECT * FROM " + SqlToken.quoted(name));

@@ -10,6 +10,7 @@ import io.millrace.access.AccessFolder;
 import io.millrace.access.LocalToken;
 import io.millrace.access.Role;
 import io.millrace.serve.http.HttpAddress;
+import io.millrace.sql.edit.DdlTransaction;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -97,7 +98,7 @@ class DoorTest {
             }
 
             @Override
-            public Defined define(String text, DdlClient client) {
+            public DdlTransaction beginDdl() {
                 throw new SqlFailure(SqlState.UNKNOWN_TABLE, "no view");
             }
 

@@ -12,8 +12,6 @@ import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.SqlTables;
-import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.SqlState;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -103,11 +101,6 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
             byte[] row = change.row() == null ? null : change.row().getBytes(StandardCharsets.UTF_8);
             table.apply(new TableRecord(change.key().getBytes(StandardCharsets.UTF_8), row, 0, 0, offset++));
         }
-    }
-
-    @Override
-    public Defined define(String text, DdlClient client) {
-        throw new SqlFailure(SqlState.UNKNOWN_TABLE, "no view");
     }
 
     @Override

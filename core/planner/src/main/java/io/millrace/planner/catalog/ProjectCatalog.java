@@ -19,7 +19,6 @@ import io.millrace.planner.text.StatementNames.Mention;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -248,11 +248,14 @@ public final class ProjectCatalog {
 
     /** The same project with a file added or replaced. */
     public ProjectCatalog with(ProjectFile file) {
-        List<ProjectFile> all = new ArrayList<>(files);
-        all.removeIf(other -> other.path().equals(file.path()));
-        all.add(file);
-        all.sort(Comparator.comparing(ProjectFile::path));
-        return new ProjectCatalog(all, functions, variables, options, inlined);
+        return with(List.of(file));
+    }
+
+    /** The same for several. Of two with one path, the last counts. */
+    public ProjectCatalog with(List<ProjectFile> changed) {
+        Map<String, ProjectFile> all = new TreeMap<>();
+        Stream.concat(files.stream(), changed.stream()).forEach(file -> all.put(file.path(), file));
+        return new ProjectCatalog(List.copyOf(all.values()), functions, variables, options, inlined);
     }
 
     /** The same project as if these plain views were materialized. */

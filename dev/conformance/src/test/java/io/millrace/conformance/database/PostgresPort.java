@@ -253,11 +253,6 @@ final class PostgresPort implements AutoCloseable {
         }
 
         @Override
-        public Defined define(String text, DdlClient client) {
-            throw SqlFailure.readOnly("DDL");
-        }
-
-        @Override
         public boolean hasStrictDialect() {
             return false;
         }

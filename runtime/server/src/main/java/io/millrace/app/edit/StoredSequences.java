@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,6 +46,24 @@ public final class StoredSequences implements Sequences, AutoCloseable {
             return ("{\"value\":" + value + ",\"used\":" + isUsed + "}").getBytes(StandardCharsets.UTF_8);
         }
 
+        public Position requireNext(String name, SequenceOptions options) {
+            return next(options)
+                    .orElseThrow(() -> new SqlFailure(
+                            SqlState.SEQUENCE_EXHAUSTED,
+                            "sequence \"" + name + "\" has reached its last value",
+                            "Give it or its column a wider range."));
+        }
+
+        public Position requireWithin(String name, SequenceOptions options) {
+            if (value < options.min() || value > options.max()) {
+                throw new SqlFailure(
+                        SqlState.OUT_OF_RANGE,
+                        "value " + value + " is out of bounds for sequence \"" + name + "\" (" + options.min() + ".."
+                                + options.max() + ")");
+            }
+            return this;
+        }
+
         /** Empty at the end of a sequence that does not cycle. */
         Optional<Position> next(SequenceOptions options) {
             long step = isUsed ? options.increment() : 0;
@@ -61,6 +80,7 @@ public final class StoredSequences implements Sequences, AutoCloseable {
     private static final class Counter {
         Position position;
         int reserved;
+        SequenceOptions reservedWith = SequenceOptions.NONE;
         int block = MIN_BLOCK / 2;
         long reservedNanos = System.nanoTime();
 
@@ -76,12 +96,7 @@ public final class StoredSequences implements Sequences, AutoCloseable {
     /** @param keepsOthers whether those that the project lacks stay defined, as for a table whose old definition is still in effect */
     public synchronized void define(ProjectSchema project, boolean keepsOthers) {
         defined.keySet().removeIf(name -> !keepsOthers && !project.sequences().containsKey(name));
-        project.sequences().forEach((name, sequence) -> {
-            Counter counter = counters.get(name);
-            if (!sequence.options().equals(defined.put(name, sequence.options())) && counter != null) {
-                counter.reserved = 0;
-            }
-        });
+        project.sequences().forEach((name, sequence) -> defined.put(name, sequence.options()));
     }
 
     @Override
@@ -92,25 +107,28 @@ public final class StoredSequences implements Sequences, AutoCloseable {
     private SequenceOptions options(String name) {
         SequenceOptions options = defined.get(name);
         if (options == null) {
-            throw new SqlFailure(
-                    SqlState.UNKNOWN_TABLE,
-                    "sequence \"" + name + "\" does not exist",
-                    NearestName.hint(name, defined.keySet(), "CREATE SEQUENCE defines one."));
+            throw unknown(name, defined.keySet());
         }
         return options;
     }
 
+    public static SqlFailure unknown(String name, Set<String> names) {
+        return new SqlFailure(
+                SqlState.UNKNOWN_TABLE,
+                "sequence \"" + name + "\" does not exist",
+                NearestName.hint(name, names, "CREATE SEQUENCE defines one."));
+    }
+
     @Override
     public synchronized long next(String name) {
-        SequenceOptions options = options(name);
+        return next(name, options(name));
+    }
+
+    /** @param options may be those of a transaction that has altered it */
+    public synchronized long next(String name, SequenceOptions options) {
         Counter counter = loaded().computeIfAbsent(name, first -> new Counter(new Position(options.start(), false)));
-        Position next = counter.position
-                .next(options)
-                .orElseThrow(() -> new SqlFailure(
-                        SqlState.SEQUENCE_EXHAUSTED,
-                        "sequence \"" + name + "\" has reached its last value",
-                        "Give it or its column a wider range."));
-        if (counter.reserved == 0) {
+        Position next = counter.position.requireNext(name, options);
+        if (counter.reserved == 0 || !options.equals(counter.reservedWith)) {
             boolean isBusy = System.nanoTime() - counter.reservedNanos < TimeUnit.SECONDS.toNanos(1);
             counter.block = isBusy ? Math.min(MAX_BLOCK, 2 * counter.block) : MIN_BLOCK;
             Position last = next;
@@ -119,6 +137,7 @@ public final class StoredSequences implements Sequences, AutoCloseable {
             }
             store(name, last);
             counter.reserved = counter.block;
+            counter.reservedWith = options;
             counter.reservedNanos = System.nanoTime();
         }
         topic.requireLead();
@@ -129,14 +148,7 @@ public final class StoredSequences implements Sequences, AutoCloseable {
 
     @Override
     public synchronized void set(String name, long value, boolean isUsed) {
-        SequenceOptions options = options(name);
-        if (value < options.min() || value > options.max()) {
-            throw new SqlFailure(
-                    SqlState.OUT_OF_RANGE,
-                    "value " + value + " is out of bounds for sequence \"" + name + "\" (" + options.min() + ".."
-                            + options.max() + ")");
-        }
-        move(name, new Position(value, isUsed));
+        move(name, new Position(value, isUsed).requireWithin(name, options(name)));
     }
 
     /** Has a sequence that was never used continue behind a value that its column already has. */
@@ -148,12 +160,6 @@ public final class StoredSequences implements Sequences, AutoCloseable {
                 && position(name) == null) {
             move(name, new Position(last, true));
         }
-    }
-
-    /** The first value of each, by name. */
-    public synchronized Map<String, Long> startsOfThoseOwnedBy(String table) {
-        return owned(table)
-                .collect(Collectors.toMap(name -> name, name -> options(name).start()));
     }
 
     @Override

@@ -41,6 +41,7 @@ import io.millrace.server.running.RunningSql;
 import io.millrace.server.running.TableWarnings;
 import io.millrace.server.supervisor.Supervisor;
 import io.millrace.sql.MomentQueries;
+import io.millrace.sql.edit.DdlTransaction;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.Sequences;
 import io.millrace.sql.exec.IndexTerms;
@@ -165,6 +166,8 @@ public final class Service implements PipelineControl, AutoCloseable {
     /** What SQL clients can change, once it has started. */
     public ProjectEdits edits(boolean allowsAnonymousDdl, boolean allowsPython, boolean hasStrictDialect) {
         isDialectStrict = hasStrictDialect;
+        DefinedRelations relations = new DefinedRelations(
+                () -> Optional.ofNullable(started).map(Started::factory).orElse(null));
         return new ProjectEdits() {
             @Override
             public EditableTable table(String name) {
@@ -198,13 +201,8 @@ public final class Service implements PipelineControl, AutoCloseable {
             }
 
             @Override
-            public Defined define(String text, DdlClient client) {
-                return requireStarted().ddl().run(text, client);
-            }
-
-            @Override
-            public Uncommitted restartSequences(String table, String transactionId) {
-                return requireStarted().ddl().restartSequences(table, transactionId);
+            public DdlTransaction beginDdl() {
+                return requireStarted().ddl().begin(relations);
             }
 
             @Override
@@ -214,8 +212,7 @@ public final class Service implements PipelineControl, AutoCloseable {
 
             @Override
             public ProjectRelations relations() {
-                return new DefinedRelations(
-                        () -> Optional.ofNullable(started).map(Started::factory).orElse(null));
+                return relations;
             }
 
             @Override

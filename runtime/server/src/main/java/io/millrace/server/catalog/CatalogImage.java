@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * What a project has acknowledged beyond the files that its users wrote, and what remains to be done about it. Immutable.
@@ -48,27 +47,6 @@ public record CatalogImage(
     public boolean locks(String table) {
         return pending.stream().anyMatch(step -> step.overwrites(table))
                 || transactions.values().stream().anyMatch(each -> each.isAbandoned() && each.locks(table));
-    }
-
-    /** The editable tables whose rows a transaction has converted, and neither committed nor restored. */
-    public List<String> convertedTables() {
-        return transactions.isEmpty() && pending.isEmpty()
-                ? List.of()
-                : Stream.concat(
-                                pending.stream(),
-                                transactions.values().stream().flatMap(open -> open.rollbackTo(0).stream()))
-                        .flatMap(step ->
-                                step instanceof Step.RestoreRows restore ? Stream.of(restore.table()) : Stream.empty())
-                        .distinct()
-                        .toList();
-    }
-
-    /** The steps that would undo the open transactions other than one. */
-    public List<Step> undoOfOthers(String transaction) {
-        return transactions.entrySet().stream()
-                .filter(other -> !other.getKey().equals(transaction))
-                .flatMap(other -> other.getValue().rollbackTo(0).stream())
-                .toList();
     }
 
     CatalogImage apply(long newRevision, List<CatalogRecord> records) {

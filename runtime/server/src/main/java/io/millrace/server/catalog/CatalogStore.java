@@ -70,7 +70,7 @@ public final class CatalogStore implements AutoCloseable {
         } catch (RuntimeException e) {
             isDurable = false;
             inDoubt.addAll(next.pending());
-            next.transactions().values().forEach(open -> inDoubt.addAll(open.rollbackTo(0)));
+            next.transactions().values().forEach(open -> inDoubt.addAll(open.steps()));
             throw e;
         }
         entriesUntilSnapshot = isSnapshot ? ENTRIES_PER_SNAPSHOT : entriesUntilSnapshot - 1;

@@ -1,12 +1,10 @@
 package io.millrace.server.catalog;
 
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The DDL of one transaction. What undoes a change is recorded before the change, or together with it. Methods return the revision to
+ * Records the commit of one transaction. Methods return the revision to
  * {@linkplain CatalogController#await wait for}. For one thread.
  */
 public final class CatalogTransaction {
@@ -23,51 +21,38 @@ public final class CatalogTransaction {
         return store.image().transactions().getOrDefault(id, OpenTransaction.EMPTY);
     }
 
-    /** A savepoint; 0 if there is nothing to undo. */
-    public int depth() {
-        return state().undo().size();
-    }
-
-    /** The files that other transactions have changed, and not committed. */
-    public Set<String> lockedFiles() {
-        return store.image().undoOfOthers(id).stream()
-                .flatMap(step -> step instanceof Step.WriteFiles files ? files.edits().stream() : Stream.empty())
-                .map(Step.FileEdit::path)
-                .collect(Collectors.toSet());
-    }
-
-    /** @param steps none if the caller makes the change itself, after this call */
-    public long change(List<Step> steps, OpenTransaction.Undo undo) {
-        return store.append(List.of(new CatalogRecord.AddUndo(id, undo), new CatalogRecord.AddSteps(steps)))
+    /** Call it before creating what the step deletes. */
+    public long deleteUnlessCommitted(Step deletion) {
+        return store.append(List.of(new CatalogRecord.AddUndo(id, new OpenTransaction.Undo(deletion))))
                 .revision();
     }
 
-    /** Commits together with steps that cannot be undone. */
-    public long commitWith(List<Step> steps) {
-        return store.append(List.of(new CatalogRecord.AddSteps(steps), new CatalogRecord.Commit(id)))
+    /**
+     * Records the steps of the transaction.
+     *
+     * @param witness ties the outcome to that of the transaction's rows, which are committed next. Without one, this commits
+     */
+    public long decide(List<Step> steps, OpenTransaction.@Nullable Witness witness) {
+        return store.append(List.of(
+                        new CatalogRecord.AddUndo(id, new OpenTransaction.Undo(List.of(), steps)),
+                        witness == null ? new CatalogRecord.Commit(id) : new CatalogRecord.Prepare(id, witness)))
                 .revision();
     }
 
-    /** Ties the outcome to that of the transaction's rows, which are committed next. */
-    public long prepare(OpenTransaction.Witness witness) {
-        return store.append(List.of(new CatalogRecord.Prepare(id, witness))).revision();
-    }
-
-    /** After {@link #prepare}, call this only when the rows are durable. They have decided the outcome, so it cannot fail then. */
+    /** Call it after {@link #decide}, when the rows are durable. The outcome is known then, so this does not fail. */
     public long commit() {
-        return state().witness() == null
-                ? commitWith(List.of())
-                : store.appendEventually(new CatalogRecord.Commit(id)).revision();
+        return (state().witness() == null ? store.image() : store.appendEventually(new CatalogRecord.Commit(id)))
+                .revision();
     }
 
-    /** Does not fail. After {@link #prepare}, the controller first finds out whether the rows were committed. */
-    public long rollBackTo(int depth) {
+    /** Does not fail. If there is a witness, the controller first finds out whether the rows were committed. */
+    public long rollBack() {
         OpenTransaction state = state();
-        if (state.undo().size() <= depth || state.isAbandoned()) {
+        if (state.undo().isEmpty() || state.isAbandoned()) {
             return 0;
         }
         return store.appendEventually(
-                        state.witness() == null ? new CatalogRecord.RollBack(id, depth) : new CatalogRecord.Abandon(id))
+                        state.witness() == null ? new CatalogRecord.RollBack(id, 0) : new CatalogRecord.Abandon(id))
                 .revision();
     }
 }

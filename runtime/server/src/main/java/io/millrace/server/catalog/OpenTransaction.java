@@ -2,19 +2,19 @@ package io.millrace.server.catalog;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction that has run DDL, and has not ended.
+ * A transaction that has begun to commit its DDL.
  *
- * @param undo in the order of its statements
+ * @param undo the steps for each outcome
  * @param witness null until it begins to commit rows
  * @param isAbandoned whether its session is gone, so that the controller has to end it
  */
 public record OpenTransaction(List<Undo> undo, @Nullable Witness witness, boolean isAbandoned) {
     static final OpenTransaction EMPTY = new OpenTransaction(List.of(), null, false);
 
-    /** @param onCommit deletes what was kept for the rollback */
     public record Undo(List<Step> onRollback, List<Step> onCommit) {
         public Undo(Step... onRollback) {
             this(List.of(onRollback), List.of());
@@ -33,8 +33,15 @@ public record OpenTransaction(List<Undo> undo, @Nullable Witness witness, boolea
         return steps;
     }
 
+    /** Those of both outcomes. */
+    List<Step> steps() {
+        return undo.stream()
+                .flatMap(each -> Stream.concat(each.onRollback().stream(), each.onCommit().stream()))
+                .toList();
+    }
+
     boolean locks(String table) {
         return (witness != null && witness.table().equals(table))
-                || rollbackTo(0).stream().anyMatch(step -> step.overwrites(table));
+                || steps().stream().anyMatch(step -> step.overwrites(table));
     }
 }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 @JsonSubTypes({
     @JsonSubTypes.Type(value = Step.WriteFiles.class, name = "write-files"),
     @JsonSubTypes.Type(value = Step.DeleteTable.class, name = "delete-table"),
-    @JsonSubTypes.Type(value = Step.RestoreRows.class, name = "restore-rows"),
+    @JsonSubTypes.Type(value = Step.ReplaceRows.class, name = "restore-rows"),
+    @JsonSubTypes.Type(value = Step.WriteRows.class, name = "write-rows"),
     @JsonSubTypes.Type(value = Step.DeleteTopic.class, name = "delete-topic"),
     @JsonSubTypes.Type(value = Step.SetSequence.class, name = "set-sequence"),
     @JsonSubTypes.Type(value = Step.SetProtection.class, name = "set-protection"),
@@ -28,13 +29,7 @@ public sealed interface Step {
     record FileEdit(
             String path, @Nullable String before, @Nullable String after) {}
 
-    record WriteFiles(List<FileEdit> edits) implements Step {
-        public WriteFiles inverse() {
-            return new WriteFiles(edits.stream()
-                    .map(edit -> new FileEdit(edit.path(), edit.after(), edit.before()))
-                    .toList());
-        }
-    }
+    record WriteFiles(List<FileEdit> edits) implements Step {}
 
     /**
      * Deletes the rows of a table that the files no longer define.
@@ -49,13 +44,25 @@ public sealed interface Step {
     }
 
     /**
-     * Gives an editable table the rows that it had before {@code ALTER TABLE}.
+     * Gives an editable table other rows in a new topic, which its readers read from the start.
      *
      * @param copy the topic with those rows
      * @param version names the definition that they fit
-     * @param topicId of the table's topic at that time
+     * @param topicId a topic with this id is kept instead; earlier releases recorded it for a rollback
      */
-    record RestoreRows(String table, String copy, String version, String topicId) implements Step {
+    record ReplaceRows(String table, String copy, String version, String topicId) implements Step {
+        @Override
+        public boolean overwrites(String name) {
+            return table.equals(name);
+        }
+    }
+
+    /**
+     * Has an editable table take the definition of its file, and keeps or creates its topic.
+     *
+     * @param copy a topic with all the rows that the table is to have; null if it has them
+     */
+    record WriteRows(String table, @Nullable String copy) implements Step {
         @Override
         public boolean overwrites(String name) {
             return table.equals(name);

@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -78,11 +77,6 @@ public final class TableCopy {
         copy(table.fromTopic(), staging(version, table.toTopic()), table.columns(), true);
     }
 
-    /** The same with other rows, by key, for an editable table. */
-    public void stage(String topic, String version, Map<String, byte[]> rows) {
-        write(topic, staging(version, topic), rows);
-    }
-
     /** The same with the rows of another topic. */
     public void stageFrom(String copy, String topic, String version) {
         toNewTopic(copy, staging(version, topic));
@@ -90,12 +84,6 @@ public final class TableCopy {
 
     public void discardStaged(String topic) {
         finish(List.of(topic), "");
-    }
-
-    /** A new name for a copy of a table's rows. It has the rights of the table's topic. */
-    public static String newUndoTopic(String topic) {
-        return InternalTopics.VERSION_PREFIX + "undo-"
-                + ServedFormat.shortId(UUID.randomUUID().toString()) + "." + topic;
     }
 
     /** Fills a new topic that has the settings of another. */

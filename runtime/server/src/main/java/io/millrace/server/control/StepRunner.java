@@ -28,9 +28,12 @@ final class StepRunner implements CatalogController.Effects {
             settle(); // its writer has to end first
             factory.editable().remove(delete.table());
             factory.deleteTable(delete.pipeline(), delete.table());
-        } else if (step instanceof Step.RestoreRows restore) {
-            withoutWriter(restore.table()).restore(restore);
-            factory.editable().rowsRestored(restore.table());
+        } else if (step instanceof Step.ReplaceRows replace) {
+            withoutWriter(replace.table()).replace(replace);
+            factory.editable().rowsPrepared(replace.table());
+        } else if (step instanceof Step.WriteRows write) {
+            withoutWriter(write.table()).write(write);
+            factory.editable().rowsPrepared(write.table());
         } else if (step instanceof Step.DeleteTopic delete) {
             factory.deleteTopic(delete.topic());
         } else if (step instanceof Step.SetSequence set) {

@@ -1,8 +1,12 @@
 package io.millrace.server.ddl;
 
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.text.Definitions;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.pipeline.PipelineStatus.State;
@@ -12,9 +16,9 @@ import io.millrace.server.running.RunningSql;
 import io.millrace.server.supervisor.NextVersion;
 import io.millrace.server.supervisor.Supervisor;
 import io.millrace.server.supervisor.SupervisorState;
-import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,18 +47,45 @@ public final class DdlPipelines {
         this.control = control;
     }
 
+    /** Waits for what a committed draft has created. Returns the warnings. */
+    List<String> awaitReadable(ProjectCatalog catalog, Draft draft, Runnable checkCanceled) {
+        List<String> warnings = new ArrayList<>();
+        for (String table : draft.tables.keySet()) {
+            var unused = factory.editable().writer(table).present();
+        }
+        draft.created.forEach((name, created) -> {
+            Definitions.Definition definition =
+                    requireNonNull(DefinitionFiles.find(catalog, created.kind(), name.text()));
+            catalog.writerOf(definition.create())
+                    .ifPresent(own -> warnings.addAll(awaitCaughtUp(own, name.text(), created, checkCanceled)));
+            // The client's choice is about the table that it has named, and not about the history of others.
+            created.readers().stream()
+                    .filter(reader -> created.redefining().contains(name.text())
+                            && catalog.pipeline(reader.name()).isPresent()
+                            && !isStopped(reader)
+                            && !factory.redefinitions().isPostponed(reader.name()))
+                    .forEach(reader -> warnings.addAll(awaitRunning(reader, OnChange.WAIT, checkCanceled)));
+        });
+        draft.indexed.forEach(name -> factory.servedTables().find(name).ifPresent(table -> table.indexes()
+                .build(table.moment().columns(), () -> {
+                    checkCanceled.run();
+                    return true;
+                })));
+        return warnings;
+    }
+
     /** Returns the warnings, when the pipeline runs the SQL of its file. */
-    List<String> awaitRunning(Pipeline pipeline, OnChange choice, ProjectEdits.DdlClient client) {
+    private List<String> awaitRunning(Pipeline pipeline, OnChange choice, Runnable checkCanceled) {
         String name = pipeline.name();
         if (factory.plans().isRemote(pipeline)) {
             return List.of(name + " runs on a cluster. A change reaches it with 'millrace deploy'.");
         }
-        Problem waiting = awaitOutcome(name, client);
+        Problem waiting = awaitOutcome(name, checkCanceled);
         if (waiting != null && choice != OnChange.WAIT) {
             control.apply(
                     name,
                     choice == OnChange.REBUILD ? PipelineControl.Action.REBUILD : PipelineControl.Action.KEEP_STATE);
-            waiting = awaitOutcome(name, client);
+            waiting = awaitOutcome(name, checkCanceled);
         }
         if (waiting != null) {
             throw new SqlFailure(SqlState.NEEDS_DECISION, waiting.message(), waiting.hint());
@@ -63,7 +94,7 @@ public final class DdlPipelines {
     }
 
     /** Why it waits for a decision; null if it runs. */
-    private @Nullable Problem awaitOutcome(String name, ProjectEdits.DdlClient client) {
+    private @Nullable Problem awaitOutcome(String name, Runnable checkCanceled) {
         long startNanos = System.nanoTime();
         while (true) {
             Supervisor supervisor = supervisors.apply(name);
@@ -85,32 +116,32 @@ public final class DdlPipelines {
             if (isOverdue) {
                 requireInputs(name, new HashSet<>());
             }
-            client.checkCanceled();
+            checkCanceled.run();
             LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
     /** Returns the warnings. Only a client that is redefining the table waits for longer than a read does. */
-    List<String> awaitCaughtUp(Pipeline pipeline, String table, OnChange choice, ProjectEdits.DdlClient client) {
+    private List<String> awaitCaughtUp(Pipeline pipeline, String table, Draft.Created created, Runnable checkCanceled) {
         ServedTables served = factory.servedTables();
         while (true) {
-            List<String> warnings = awaitRunning(pipeline, choice, client);
+            List<String> warnings = awaitRunning(pipeline, created.onChange(), checkCanceled);
             try {
                 served.read(served.find(table).stream().toList(), true);
                 return warnings;
             } catch (MillraceException e) {
-                if (!client.redefining().contains(table)) {
+                if (!created.redefining().contains(table)) {
                     return List.of("Table " + table + " is still catching up with its input.");
                 }
             }
             requireInputs(pipeline.name(), new HashSet<>());
-            client.checkCanceled();
+            checkCanceled.run();
             LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
     /** Whether somebody has stopped it. */
-    boolean isStopped(Pipeline pipeline) {
+    private boolean isStopped(Pipeline pipeline) {
         Supervisor supervisor = supervisors.apply(pipeline.name());
         return supervisor != null && supervisor.status().state() == State.STOPPED;
     }

@@ -1,11 +1,11 @@
 package io.millrace.server.ddl;
 
+import io.millrace.app.pipeline.Serving;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.Topics;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat;
-import io.millrace.plan.OnChange;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.ClientText;
 import io.millrace.planner.Planner;
@@ -53,12 +53,11 @@ final class DefinitionFiles {
     private final ProjectPipelineFactory factory;
     private final ServedTables served;
     private final FileChanges files;
-    private final DdlPipelines pipelines;
+
     private final ClientConnections connections;
 
-    DefinitionFiles(
-            ProjectPipelineFactory factory, FileChanges files, DdlPipelines pipelines, ClientConnections connections) {
-        this.pipelines = pipelines;
+    DefinitionFiles(ProjectPipelineFactory factory, FileChanges files, ClientConnections connections) {
+
         this.connections = connections;
         this.factory = factory;
         this.served = factory.servedTables();
@@ -77,8 +76,7 @@ final class DefinitionFiles {
             }
             if (given.schemaStatement().orElse(null) instanceof SchemaStatement.AlterTable) {
                 given = ClientText.of(
-                        new SchemaDdl(factory.plans().catalog(), files, written).qualified(client.searchPath()),
-                        dialect);
+                        new SchemaDdl(files.catalog(), files, written).qualified(client.searchPath()), dialect);
             }
             Optional<SchemaStatement> change = given.schemaStatement();
             if (change.isPresent()) {
@@ -105,7 +103,7 @@ final class DefinitionFiles {
 
     /** Drops a list whole or not at all. */
     private ProjectEdits.Defined drop(List<String> drops, ProjectEdits.DdlClient client) throws IOException {
-        ProjectCatalog catalog = factory.plans().catalog();
+        ProjectCatalog catalog = files.catalog();
         List<Definition> dropped = new ArrayList<>();
         List<String> names = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
@@ -117,13 +115,13 @@ final class DefinitionFiles {
                 warnings.addAll(missing(ddl).warnings());
                 continue;
             } else if (ddl.kind() != ClientDdl.Kind.FUNCTION) {
-                PolicyDdl.requireNone(factory, nameOf(existing), "drop");
+                PolicyDdl.requireNone(factory, catalog, nameOf(existing), "drop");
             }
             var unused = ownFile(catalog, existing, ddl.kind());
             dropped.add(existing);
         }
         if (!dropped.isEmpty()) {
-            new DropDdl(factory, this, files, client).definitions(dropped);
+            new DropDdl(factory, files, client).definitions(dropped);
         }
         return new ProjectEdits.Defined(String.join(", ", names), warnings);
     }
@@ -133,9 +131,9 @@ final class DefinitionFiles {
     }
 
     private ProjectEdits.Defined define(String written, ProjectEdits.DdlClient client) throws IOException {
-        ProjectCatalog catalog = factory.plans().catalog();
+        ProjectCatalog catalog = files.catalog();
         SchemaDdl schemas = new SchemaDdl(catalog, files, written);
-        Optional<ProjectEdits.Defined> schema = schemas.run(() -> new DropDdl(factory, this, files, client));
+        Optional<ProjectEdits.Defined> schema = schemas.run(() -> new DropDdl(factory, files, client));
         if (schema.isPresent()) {
             return schema.get();
         }
@@ -144,7 +142,7 @@ final class DefinitionFiles {
                         text, SqlDialect.of(factory.project().variables()))
                 .typeStatement();
         if (type.isPresent()) {
-            return new TypeDdl(catalog, files).run(type.get());
+            return new TypeDdl(factory, files, client).run(type.get());
         }
         ClientDdl ddl = parse(text);
         Definition existing = find(catalog, ddl.kind(), ddl.name());
@@ -156,9 +154,10 @@ final class DefinitionFiles {
             return missing(ddl);
         }
         if (ddl.kind() != ClientDdl.Kind.FUNCTION) {
-            PolicyDdl.requireNone(factory, nameOf(existing), "rename");
+            PolicyDdl.requireNone(factory, catalog, nameOf(existing), "rename");
         }
-        return new ProjectEdits.Defined(nameOf(existing), rename(ddl, catalog, existing, client));
+        rename(ddl, catalog, existing, client);
+        return new ProjectEdits.Defined(nameOf(existing), List.of());
     }
 
     private ClientDdl parse(String text) {
@@ -218,7 +217,9 @@ final class DefinitionFiles {
         boolean exists = existing != null
                 || (!isFunction
                         && (catalog.mayBeInUnreadableFile(name)
-                                || served.names().stream().anyMatch(name::equalsIgnoreCase)));
+                                || served.names().stream()
+                                        .filter(each -> !files.draft().dropped.containsKey(each))
+                                        .anyMatch(name::equalsIgnoreCase)));
         return !exists
                 ? null
                 : (isFunction ? "function" : "relation") + " \"" + name + "\" already exists"
@@ -264,7 +265,14 @@ final class DefinitionFiles {
             }
             PlannedScript planned = plan(next, created);
             if (created.isEditable()) {
-                var unused = factory.editable().rulesOf(ProjectSchema.of(next), created);
+                files.draft()
+                        .tables
+                        .put(
+                                nameOf(created),
+                                new DraftTable(
+                                        served, factory.editable().rulesOf(ProjectSchema.of(next), created), null));
+            } else if (isChanged && planned != null) {
+                noteView(created, planned);
             }
             if (planned != null) {
                 connections.checkPlanned(ddl, planned);
@@ -286,45 +294,23 @@ final class DefinitionFiles {
             requireNoForeignRows(next, created);
         }
         client.checkCanceled();
-        Runnable endTurn = factory.redefinitions().begin(client.redefining(), next, created);
-        try {
-            if (replaced == null) {
-                notices.addAll(add(file, next, created, client));
-            } else {
-                if (isChanged || factory.redefinitions().hasPostponed()) {
-                    files.commit(List.of(file), List.of());
-                }
-                notices.addAll(awaitReadable(next, created, readers, client));
-            }
-        } finally {
-            endTurn.run();
+        files.write(file);
+        files.draft()
+                .created
+                .put(
+                        created.place().name(),
+                        new Draft.Created(ddl.kind(), readers, client.onChange(), client.redefining()));
+        if (replaced != null && ddl.kind() == ClientDdl.Kind.FUNCTION) {
+            new TableAlteration(factory, files, client).followDefinitions(catalog);
         }
         return new ProjectEdits.Defined(ddl.name(), notices);
     }
 
-    /** Outside a transaction, a new pipeline is committed before it is awaited, so that it stays if it cannot start. Returns the warnings. */
-    private List<String> add(ProjectFile file, ProjectCatalog next, Definition created, ProjectEdits.DdlClient client)
-            throws IOException {
-        List<Step> deletion = DropDdl.deletionOf(next, created);
-        if (client.isInTransactionBlock()
-                || !files.isFirstChange()
-                || next.writerOf(created.create()).isEmpty()) {
-            files.write(List.of(file), List.of(), deletion);
-            if (created.isEditable()) {
-                client.requireExclusive(nameOf(created)); // a rollback would delete the rows of others
-            }
-            return awaitReadable(next, created, List.of(), client);
-        }
-        files.commit(List.of(file), List.of());
-        List<String> warnings = awaitReadable(next, created, List.of(), client);
-        ProjectCatalog now = factory.plans().catalog();
-        Definition same = find(now, kindOf(created), nameOf(created));
-        if (same != null
-                && same.file().equals(file.source())
-                && now.usesOf(same).isEmpty()) {
-            files.deleteOnRollback(file, deletion); // a later statement of the same message may fail
-        }
-        return warnings;
+    private void noteView(Definition created, PlannedScript planned) {
+        files.draft().views.remove(nameOf(created));
+        planned.sinks().stream()
+                .filter(table -> created.isMaintained() && table.isServed())
+                .forEach(table -> files.draft().views.put(nameOf(created), Serving.descriptor(table)));
     }
 
     private String replaceableFile(ProjectCatalog catalog, Definition old, ClientDdl ddl, ProjectEdits.DdlClient client)
@@ -352,8 +338,13 @@ final class DefinitionFiles {
             return null;
         }
         return catalog.writerOf(definition.create())
-                .map(pipeline -> factory.plans().tryOut(catalog, pipeline))
-                .orElseGet(() -> DefinedRelations.plan(factory.plans(), catalog, nameOf(definition)));
+                .map(pipeline -> factory.plans()
+                        .tryOut(catalog, pipeline, files.draft().dropped.keySet()))
+                .orElseGet(() -> DefinedRelations.planStatement(
+                        factory.plans(),
+                        catalog,
+                        ClientDdl.readerOf(nameOf(definition)),
+                        files.draft().dropped.keySet()));
     }
 
     void requireReadersFit(ProjectCatalog next, Definition table, ProjectEdits.DdlClient client) {
@@ -387,8 +378,8 @@ final class DefinitionFiles {
             if ((defined != null && skipped.contains(nameOf(defined))) || !seen.add(user)) {
                 continue;
             }
-            pipelinesOf(catalog, Set.of(user))
-                    .forEach(pipeline -> factory.plans().tryOut(catalog, pipeline));
+            pipelinesOf(catalog, Set.of(user)).forEach(pipeline -> factory.plans()
+                    .tryOut(catalog, pipeline, files.draft().dropped.keySet()));
             if (defined != null && defined.isInUse()) {
                 if (!user.kind().fillsTables()) {
                     var unused = plan(catalog, defined);
@@ -412,7 +403,9 @@ final class DefinitionFiles {
         boolean hasRun = catalog.writerOf(table.create())
                 .filter(pipeline -> factory.project().states().pipelines().contains(pipeline.name()))
                 .isPresent();
-        if (hasRun || !(table.isMaintained() || table.isEditable())) {
+        if (hasRun
+                || files.draft().dropped.containsKey(nameOf(table))
+                || !(table.isMaintained() || table.isEditable())) {
             return;
         }
         try (Topics topics = new Topics(factory.project().bootstrapServers(), Duration.ofSeconds(10))) {
@@ -423,27 +416,6 @@ final class DefinitionFiles {
                         "Choose another name, or delete the topic.");
             }
         }
-    }
-
-    /** Returns the warnings. */
-    private List<String> awaitReadable(
-            ProjectCatalog catalog, Definition table, List<Pipeline> readers, ProjectEdits.DdlClient client) {
-        String name = nameOf(table);
-        if (table.isEditable()) {
-            var unused = factory.editable().writer(name).present();
-        }
-        return files.unlocked(() -> {
-            List<String> warnings = new ArrayList<>();
-            catalog.writerOf(table.create())
-                    .ifPresent(own -> warnings.addAll(pipelines.awaitCaughtUp(own, name, client.onChange(), client)));
-            // The client's choice is about the table that it has named, and not about the history of others.
-            readers.stream()
-                    .filter(reader -> client.redefining().contains(name)
-                            && !pipelines.isStopped(reader)
-                            && !factory.redefinitions().isPostponed(reader.name()))
-                    .forEach(reader -> warnings.addAll(pipelines.awaitRunning(reader, OnChange.WAIT, client)));
-            return warnings;
-        });
     }
 
     /** Includes the columns that have a type. */
@@ -459,15 +431,17 @@ final class DefinitionFiles {
     /** @param dropped these users do not count */
     static void requireUnused(
             ProjectPipelineFactory factory,
-            ProjectCatalog catalog,
+            FileChanges files,
             Definition definition,
             String verb,
             List<Definition> dropped) {
+        ProjectCatalog catalog = files.catalog();
         ClientDdl.Kind kind = kindOf(definition);
         boolean isType = definition.create().kind() == StatementKind.CREATE_TYPE;
         Set<String> users = new TreeSet<>(
                 kind == ClientDdl.Kind.FUNCTION || isType ? List.of() : factory.readersOf(nameOf(definition)));
         dropped.forEach(each -> users.remove(nameOf(each)));
+        users.removeAll(files.draft().dropped.keySet());
         usesOf(catalog, definition)
                 .filter(use -> dropped.stream()
                         .noneMatch(each -> each.file().equals(use.statement().file())))
@@ -499,7 +473,7 @@ final class DefinitionFiles {
         return files.ownFile(catalog, definition);
     }
 
-    private List<String> rename(ClientDdl ddl, ProjectCatalog catalog, Definition old, ProjectEdits.DdlClient client)
+    private void rename(ClientDdl ddl, ProjectCatalog catalog, Definition old, ProjectEdits.DdlClient client)
             throws IOException {
         if (ddl.kind() != ClientDdl.Kind.TABLE) { // as in PostgreSQL, ALTER TABLE renames any relation
             requireKind(catalog, old, ddl.kind());
@@ -548,12 +522,15 @@ final class DefinitionFiles {
         if (moves) {
             written.add(files.deleted(own.path()));
         }
+        files.write(written, List.of());
+        files.draft()
+                .created
+                .put(
+                        renamed.place().name(),
+                        new Draft.Created(ddl.kind(), List.of(), client.onChange(), client.redefining()));
         if (old.isEditable()) {
-            moveRows(catalog, next, nameOf(old), nameOf(renamed), written);
-        } else {
-            files.commit(written, List.of());
+            moveRows(catalog, nameOf(old), nameOf(renamed), client);
         }
-        return awaitReadable(next, renamed, List.of(), client);
     }
 
     /** Where the rows are is named after the table, and readers would not follow them. */
@@ -564,7 +541,7 @@ final class DefinitionFiles {
                     "other statements of " + catalog.fileOf(table).path() + " alter \"" + nameOf(table) + "\"",
                     "Merge them into its CREATE TABLE first.");
         } else if (table.isEditable()) {
-            requireUnused(factory, catalog, table, "rename", List.of());
+            requireUnused(factory, files, table, "rename", List.of());
         } else if (kindOf(table) == ClientDdl.Kind.TABLE
                 && (table.isWritten() || served.find(nameOf(table)).isPresent())) {
             throw new SqlFailure(
@@ -575,24 +552,23 @@ final class DefinitionFiles {
     }
 
     /** The rows are copied first. A crash before the commit deletes the copy, and the commit deletes the original. */
-    private void moveRows(
-            ProjectCatalog catalog, ProjectCatalog next, String from, String to, List<ProjectFile> changed)
-            throws IOException {
+    private void moveRows(ProjectCatalog catalog, String from, String to, ProjectEdits.DdlClient client) {
         EditableTables tables = factory.editable();
         TableWriter source = tables.writer(from);
         try {
             tables.log().freeze(source);
             Map<String, String> owned = ProjectSchema.of(catalog).sequencesOwnedBy(from);
-            List<Step> steps = new ArrayList<>();
-            ProjectSchema.of(next)
-                    .sequencesOwnedBy(to)
-                    .forEach((column, name) -> steps.add(
-                            new Step.SetSequence(name, tables.sequences().position(owned.getOrDefault(column, name)))));
-            steps.add(new Step.DeleteTable(from, null));
+            ProjectSchema.of(files.catalog()).sequencesOwnedBy(to).forEach((column, name) -> files.draft()
+                    .sequences
+                    .put(
+                            name,
+                            new DraftSequences.Counter(
+                                    tables.sequences().position(owned.getOrDefault(column, name)), false)));
+            files.draft().dropped.put(from, List.of(new Step.DeleteTable(from, null)));
             files.onRollback(new Step.DeleteTopic(ServedFormat.topic(to)));
             new TableCopy(factory.project().bootstrapServers())
                     .toNewTopic(ServedFormat.topic(from), ServedFormat.topic(to));
-            files.commit(changed, steps);
+            files.commit(client);
         } finally {
             source.thaw();
         }

@@ -1,6 +1,8 @@
 package io.millrace.server.ddl;
 
 import io.millrace.app.rules.ProjectPolicies;
+import io.millrace.app.rules.ProjectSchema;
+import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
@@ -17,23 +19,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Runs a client's {@code DROP} of relations, functions and schemas, as one change. For one statement. */
+/** Runs a client's {@code DROP} of relations, functions, types and schemas, as one change. For one statement. */
 final class DropDdl {
     private final ProjectPipelineFactory factory;
     private final FileChanges files;
     private final ProjectCatalog catalog;
-    private final TableDdl tables;
+    private final SequenceFiles sequences;
     private final IndexDdl indexes;
 
-    DropDdl(
-            ProjectPipelineFactory factory,
-            DefinitionFiles definitions,
-            FileChanges files,
-            ProjectEdits.DdlClient client) {
+    DropDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.DdlClient client) {
+
         this.factory = factory;
         this.files = files;
-        this.catalog = factory.plans().catalog();
-        this.tables = new TableDdl(factory, definitions, files, client);
+        this.catalog = files.catalog();
+        this.sequences = new SequenceFiles(ProjectSchema.of(catalog), files);
         this.indexes = new IndexDdl(factory, files, client);
     }
 
@@ -43,7 +42,7 @@ final class DropDdl {
         for (Definition definition : dropped) {
             paths.add(catalog.fileOf(definition).path());
             if (definition.isEditable()) {
-                paths.addAll(tables.filesOwnedBy(DefinitionFiles.nameOf(definition)));
+                paths.addAll(sequences.ownedBy(DefinitionFiles.nameOf(definition)));
             }
         }
         drop(dropped, paths);
@@ -67,28 +66,42 @@ final class DropDdl {
                 paths.add(PolicyDdl.ownFile(files, policy));
             }
         }
-        paths.addAll(tables.filesOfSequences(isMember, paths));
+        paths.addAll(sequences.droppedWith(isMember, paths));
         drop(members, paths);
         return members.stream().map(DefinitionFiles::nameOf).distinct().sorted().toList();
     }
 
     private void drop(List<Definition> dropped, Set<String> paths) throws IOException {
-        List<Step> steps = new ArrayList<>();
+        Draft draft = files.draft();
         Set<String> relations = new HashSet<>();
         for (Definition definition : dropped) {
-            DefinitionFiles.requireUnused(factory, catalog, definition, "drop", dropped);
-            steps.addAll(deletionOf(catalog, definition));
+            DefinitionFiles.requireUnused(factory, files, definition, "drop", dropped);
+            draft.created.remove(definition.place().name());
             if (definition.place().name().kind() == StatementNames.Kind.RELATION) {
                 relations.add(DefinitionFiles.nameOf(definition));
             }
         }
         List<ProjectFile> changed = new ArrayList<>(indexes.withoutTables(catalog, relations));
         paths.forEach(path -> changed.add(files.deleted(path)));
-        files.commit(changed, steps);
+        files.write(changed, List.of());
+        changed.stream()
+                .filter(file -> file.source().text().isEmpty())
+                .forEach(file -> draft.droppedFiles.add(file.path()));
+        ProjectCatalog committed = factory.plans().catalog();
+        for (String name : relations) {
+            draft.tables.remove(name);
+            draft.views.remove(name);
+            files.absorbedWrites().add(name);
+            Definition existing = DefinitionFiles.find(committed, ClientDdl.Kind.TABLE, name);
+            if (existing != null
+                    && draft.files.containsKey(committed.fileOf(existing).path())) {
+                draft.dropped.put(DefinitionFiles.nameOf(existing), deletionOf(committed, existing));
+            }
+        }
     }
 
     /** What deletes the rows, state and protection of a relation that has left the files. */
-    static List<Step> deletionOf(ProjectCatalog catalog, Definition relation) {
+    private static List<Step> deletionOf(ProjectCatalog catalog, Definition relation) {
         if (!relation.isMaintained() && !relation.isEditable()) {
             return List.of();
         }

@@ -1,7 +1,6 @@
 package io.millrace.server.ddl;
 
 import io.millrace.app.edit.StoredSequences;
-import io.millrace.app.rules.ProjectSchema;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectCatalog;
@@ -14,11 +13,12 @@ import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
-import io.millrace.server.catalog.CatalogTransaction;
-import io.millrace.server.catalog.OpenTransaction;
+import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableDescriptor;
 import io.millrace.server.catalog.Step;
 import io.millrace.server.catalog.storage.FolderCopy;
 import io.millrace.server.running.ProjectPipelineFactory;
+import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.IOException;
@@ -26,36 +26,54 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Turns a statement's changes into steps of its transaction. Methods return when the server has taken those up, and throw {@code SqlFailure}. */
+/** Adds a statement's changes to the draft of its transaction. Methods throw {@code SqlFailure}. */
 final class FileChanges {
 
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
     private final ProjectPipelineFactory factory;
-    private final DdlRunner runner;
-    private final CatalogTransaction transaction;
+    private final FileLocks locks;
+    private final ClientTransaction transaction;
+    private final Set<String> absorbedWrites = new HashSet<>();
 
     private final Path folder;
 
-    FileChanges(ProjectPipelineFactory factory, DdlRunner runner, CatalogTransaction transaction) {
+    FileChanges(ProjectPipelineFactory factory, FileLocks locks, ClientTransaction transaction) {
         this.factory = factory;
-        this.runner = runner;
+        this.locks = locks;
         this.transaction = transaction;
 
         this.folder = factory.project().folder();
+    }
+
+    /** The project as the transaction sees it. */
+    ProjectCatalog catalog() {
+        return transaction.project().catalog();
+    }
+
+    Draft draft() {
+        return transaction.draft();
+    }
+
+    /** The columns of a served table as the transaction sees them. */
+    Optional<TableDescriptor> descriptor(String table) {
+        return draft().hiddenTables().contains(table)
+                ? Optional.ofNullable(draft().tables.get(table))
+                        .map(DraftTable::descriptor)
+                        .or(() -> Optional.ofNullable(draft().views.get(table)))
+                : factory.servedTables().find(table).map(ServedTable::descriptor);
+    }
+
+    /** The tables whose uncommitted rows this statement has converted or dropped. It adds to the set. */
+    Set<String> absorbedWrites() {
+        return absorbedWrites;
     }
 
     ProjectFile file(String path, String text) {
@@ -95,13 +113,24 @@ final class FileChanges {
     /** @param name a path without its ending */
     String freePath(String name) {
         String path = name + ProjectFiles.ENDING;
-        for (int n = 2; Files.exists(folder.resolve(path), LinkOption.NOFOLLOW_LINKS); n++) {
+        for (int n = 2; exists(path); n++) {
             path = name + "_" + n + ProjectFiles.ENDING;
         }
         return path;
     }
 
+    private boolean exists(String path) {
+        Draft.File own = draft().files.get(path);
+        return own == null
+                ? Files.exists(folder.resolve(path), LinkOption.NOFOLLOW_LINKS)
+                : own.edit().after() != null;
+    }
+
     boolean isSaved(ProjectFile file) throws IOException {
+        Draft.File own = draft().files.get(file.path());
+        if (own != null) {
+            return own.after().source().equals(file.source());
+        }
         return new SqlFile(file.source().name(), Files.readString(folder.resolve(file.path()))).equals(file.source());
     }
 
@@ -115,9 +144,7 @@ final class FileChanges {
     }
 
     private void requireUnlocked(String path) {
-        if (transaction.lockedFiles().contains(path)) {
-            throw new DdlRunner.LockedFileException(path);
-        }
+        locks.require(transaction, path, true);
     }
 
     /** The path of a definition's file, if nothing else would be lost with it. */
@@ -139,150 +166,87 @@ final class FileChanges {
         return file.path();
     }
 
-    /** Whether the transaction has no change to undo. */
-    boolean isFirstChange() {
-        return transaction.depth() == 0;
-    }
-
-    /** Creates, replaces or deletes a file, until the transaction rolls back. */
+    /** Creates, replaces or deletes a file. */
     void write(ProjectFile file) throws IOException {
-        write(List.of(file), List.of(), List.of());
+        write(List.of(file), List.of());
     }
 
     /**
-     * The same for several.
+     * The same for several. It fails now for what would keep the commit from finishing. Of several versions of a file, the last counts.
      *
      * @param steps run after the files have changed
-     * @param undo run after a rollback has changed them back
      */
-    void write(List<ProjectFile> changed, List<Step> steps, List<Step> undo) throws IOException {
-        ProjectCatalog before = factory.plans().catalog();
-        ProjectCatalog after = with(before, changed);
-        Step.WriteFiles edits = edits(before, after, changed);
-        OpenTransaction.Undo inverse =
-                new OpenTransaction.Undo(concat(edits.inverse(), undo, removedSequences(after, before)), List.of());
-        runner.carryOut(() -> transaction.change(concat(edits, steps, List.of()), inverse));
+    void write(List<ProjectFile> changed, List<Step> steps) throws IOException {
+        DraftProject before = transaction.project();
+        Map<String, ProjectFile> known =
+                before.catalog().files().stream().collect(Collectors.toMap(ProjectFile::path, file -> file));
+        for (ProjectFile file : changed) {
+            Draft.File earlier = draft().files.get(file.path());
+            draft().files
+                    .put(
+                            file.path(),
+                            new Draft.File(
+                                    earlier != null
+                                            ? earlier.before()
+                                            : committedText(file.path(), known.get(file.path())),
+                                    readable(file)));
+        }
+        draft().steps.addAll(steps);
+        DraftProject after = transaction.project();
+        followSequences(
+                before.schema().sequences().keySet(), after.schema().sequences().keySet());
+        Set<SqlFile> sources = changed.stream().map(ProjectFile::source).collect(Collectors.toSet());
+        dependOn(after.catalog().definitions().all().stream()
+                .filter(each -> sources.contains(each.file()))
+                .toList());
     }
 
-    /** Changes files and then runs steps, which nothing undoes. It commits the transaction. */
-    void commit(List<ProjectFile> changed, List<Step> steps) throws IOException {
-        ProjectCatalog before = factory.plans().catalog();
-        ProjectCatalog after = with(before, changed);
-        List<Step> all = concat(edits(before, after, changed), steps, removedSequences(before, after));
-        runner.carryOut(() -> transaction.commitWith(all));
+    /** @param known the file as the server has read it */
+    private @Nullable String committedText(String path, @Nullable ProjectFile known) throws IOException {
+        Path place = folder.resolve(path).toAbsolutePath();
+        requireUnlocked(path);
+        if (!Files.isWritable(Objects.requireNonNull(place.getParent()))) {
+            throw new AccessDeniedException(place.toString());
+        } else if (known == null) {
+            return null;
+        }
+        String text = FolderCopy.textOf(place);
+        requireUnchanged(known);
+        return text;
     }
 
-    /** Deletes files, and commits the transaction. */
+    private void followSequences(Set<String> before, Set<String> after) {
+        before.stream().filter(name -> !after.contains(name)).forEach(name -> draft().sequences
+                .put(name, new DraftSequences.Counter(null, true)));
+        after.stream().filter(name -> !before.contains(name)).forEach(name -> draft().sequences
+                .put(name, new DraftSequences.Counter(null, false)));
+    }
+
+    /** Keeps other transactions from changing some definitions, and all that those use. */
+    void dependOn(List<Definition> used) {
+        for (String path : DefinitionInputs.filesOf(transaction.project().schema(), used)) {
+            locks.require(transaction, path, false);
+            draft().usedFiles.add(path);
+        }
+    }
+
     void delete(Set<String> paths) throws IOException {
-        commit(paths.stream().sorted().map(this::deleted).toList(), List.of());
+        write(paths.stream().map(this::deleted).toList(), List.of());
     }
 
-    /** Has a rollback delete a file that was committed, and then run steps. */
-    void deleteOnRollback(ProjectFile file, List<Step> steps) {
-        Step edit = new Step.WriteFiles(
-                List.of(new Step.FileEdit(file.path(), file.source().text(), null)));
-        onRollback(concat(edit, steps, List.of()).toArray(Step[]::new));
+    /** Commits at once, for a statement that is a transaction by itself. */
+    void commit(ProjectEdits.DdlClient client) {
+        transaction.commit(List.of(), (none, decide) -> decide.run(), client::checkCanceled);
     }
 
-    /** Records what undoes a change that the caller makes next. */
-    void onRollback(Step... undo) {
-        runner.carryOut(() -> transaction.change(List.of(), new OpenTransaction.Undo(undo)));
-    }
-
-    /** Has a step run when the transaction ends, in either way. */
-    void atEnd(Step step) {
-        runner.carryOut(() -> transaction.change(List.of(), new OpenTransaction.Undo(List.of(step), List.of(step))));
+    /** See {@link ClientTransaction#onRollback}. */
+    void onRollback(Step undo) {
+        transaction.onRollback(undo);
     }
 
     /** @param starts by name, the next value of each */
     void restartSequences(Map<String, Long> starts) {
-        starts.forEach((name, start) -> {
-            Step undo =
-                    new Step.SetSequence(name, factory.editable().sequences().position(name));
-            Step restart = new Step.SetSequence(name, new StoredSequences.Position(start, false));
-            runner.carryOut(() -> transaction.change(List.of(restart), new OpenTransaction.Undo(undo)));
-        });
-    }
-
-    private static List<Step> concat(Step first, List<Step> second, List<Step> third) {
-        return Stream.of(List.of(first), second, third).flatMap(List::stream).toList();
-    }
-
-    private static ProjectCatalog with(ProjectCatalog catalog, List<ProjectFile> changed) {
-        ProjectCatalog next = catalog;
-        for (ProjectFile file : changed) {
-            next = next.with(readable(file));
-        }
-        return next;
-    }
-
-    private static List<Step> removedSequences(ProjectCatalog from, ProjectCatalog to) {
-        Set<String> names = new TreeSet<>(ProjectSchema.of(from).sequences().keySet());
-        if (!names.isEmpty()) {
-            names.removeAll(ProjectSchema.of(to).sequences().keySet());
-        }
-        return names.stream()
-                .<Step>map(name -> new Step.SetSequence(name, null))
-                .toList();
-    }
-
-    /** Fails now for what would keep a recorded change from finishing. Of several versions of a file, the last counts. */
-    private Step.WriteFiles edits(ProjectCatalog before, ProjectCatalog after, List<ProjectFile> changed)
-            throws IOException {
-        Map<String, Step.FileEdit> edits = new TreeMap<>();
-        for (ProjectFile file : changed) {
-            Path place = folder.resolve(file.path()).toAbsolutePath();
-            requireUnlocked(file.path());
-            if (!Files.isWritable(Objects.requireNonNull(place.getParent()))) {
-                throw new AccessDeniedException(place.toString());
-            }
-            ProjectFile old = before.files().stream()
-                    .filter(each -> each.path().equals(file.path()))
-                    .findFirst()
-                    .orElse(null);
-            String oldText = old == null ? null : FolderCopy.textOf(place);
-            if (old != null) {
-                requireUnchanged(old);
-            }
-            String text = file.source().text();
-            edits.put(file.path(), new Step.FileEdit(file.path(), oldText, text.isEmpty() ? null : text));
-        }
-
-        requireCommittedInputs(after, changed);
-        return new Step.WriteFiles(List.copyOf(edits.values()));
-    }
-
-    /** Another transaction's rollback must not take away what these files use. */
-    private void requireCommittedInputs(ProjectCatalog next, List<ProjectFile> changed) {
-        Set<String> locked = transaction.lockedFiles();
-        Set<SqlFile> sources = changed.stream().map(ProjectFile::source).collect(Collectors.toSet());
-        for (Definition other :
-                locked.isEmpty() ? List.<Definition>of() : next.definitions().all()) {
-            String path = next.fileOf(other).path();
-            if (locked.contains(path)
-                    && DefinitionFiles.usesOf(next, other)
-                            .anyMatch(use -> sources.contains(use.statement().file()))) {
-                throw new DdlRunner.LockedFileException(path);
-            }
-        }
-    }
-
-    /** Lets other statements run during a long wait. */
-    <T> T unlocked(Supplier<T> wait) {
-        return runner.unlocked(wait);
-    }
-
-    static void await(BooleanSupplier condition, Runnable checkCanceled) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(5);
-        while (!condition.getAsBoolean()) {
-            checkCanceled.run();
-            if (System.nanoTime() - deadline > 0) {
-                throw new SqlFailure(
-                        SqlState.SQL_UNAVAILABLE,
-                        "the change has not taken effect within 5 minutes",
-                        "See 'millrace status'.");
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+        starts.forEach((name, start) -> draft().sequences
+                .put(name, new DraftSequences.Counter(new StoredSequences.Position(start, false), false)));
     }
 }

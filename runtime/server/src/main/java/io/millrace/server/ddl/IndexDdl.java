@@ -1,5 +1,6 @@
 package io.millrace.server.ddl;
 
+import io.millrace.app.pipeline.Serving;
 import io.millrace.app.rules.ProjectIndexes;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
@@ -7,14 +8,13 @@ import io.millrace.planner.postgres.syntax.IndexDefinition;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableDescriptor;
 import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.exec.IndexTerms;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,10 +27,9 @@ import java.util.function.Function;
 /** Runs a client's {@code CREATE INDEX} and {@code DROP INDEX}, and has indexes follow the changes of their tables. For one statement. */
 record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.DdlClient client) {
     private static final String DIALECT = "SET '" + SqlDialect.KEY + "' = 'postgres';\n";
-    private static final Duration SERVED_TIMEOUT = Duration.ofSeconds(10);
 
     private List<ProjectIndexes.Created> all() {
-        return new ProjectIndexes(factory.plans().catalog()).created();
+        return new ProjectIndexes(files.catalog()).created();
     }
 
     boolean exists(String qualifiedName) {
@@ -38,16 +37,12 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
                 .anyMatch(index -> index.definition().qualifiedName().equals(qualifiedName));
     }
 
-    /** Writes a file for it, and returns its warnings when it is built. */
+    /** Writes a file for it, and returns its warnings. */
     List<String> create(IndexDefinition written, Definition relation) throws IOException {
         String name = relation.place().name().text();
-        long deadline =
-                System.nanoTime() + (relation.isMaintained() || relation.isEditable() ? SERVED_TIMEOUT.toNanos() : 0);
-        FileChanges.await(
-                () -> factory.servedTables().find(name).isPresent() || System.nanoTime() - deadline >= 0,
-                client::checkCanceled);
-        ServedTable table = factory.servedTables()
-                .find(name)
+        files.dependOn(List.of(relation));
+        TableDescriptor table = files.descriptor(name)
+                .or(() -> planned(relation))
                 .orElseThrow(() -> new SqlFailure(
                         SqlState.NOT_SUPPORTED,
                         "cannot create an index on \"" + name + "\", which is not a served table",
@@ -62,9 +57,9 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
             return List.of(reason + ", skipping");
         }
         try {
-            ProjectIndexes.toServed(index.name(), index.keys(), false).terms().forEach(term -> new IndexTerms(
-                            factory.plans().catalog()::forReads)
-                    .bind(table.descriptor(), term));
+            ProjectIndexes.toServed(index.name(), index.keys(), false)
+                    .terms()
+                    .forEach(term -> new IndexTerms(files.catalog()::forReads).bind(table, term));
         } catch (SqlFailure e) {
             if (e.state() == SqlState.UNKNOWN_COLUMN) {
                 throw new SqlFailure(e.state(), String.valueOf(e.getMessage()), e.hint());
@@ -75,13 +70,17 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
         String dialect = SqlDialect.of(factory.project().variables()) == SqlDialect.POSTGRES ? "" : DIALECT;
         files.write(files.file(
                 files.freePath(stem.substring(0, Math.min(100, stem.length()))), dialect + index.sql() + ";\n"));
-        return files.unlocked(() -> {
-            table.indexes().build(table.moment().columns(), () -> {
-                client.checkCanceled();
-                return true;
-            });
-            return List.of();
-        });
+        files.draft().indexed.add(name);
+        return List.of();
+    }
+
+    /** For a materialized view whose pipeline is still starting. */
+    private Optional<TableDescriptor> planned(Definition relation) {
+        return files.catalog().writerOf(relation.create()).stream()
+                .flatMap(pipeline -> factory.plans().tryOut(files.catalog(), pipeline, Set.of()).sinks().stream())
+                .filter(table -> table.isServed() && table.name().equals(DefinitionFiles.nameOf(relation)))
+                .map(Serving::descriptor)
+                .findFirst();
     }
 
     void drop(String qualifiedName) throws IOException {
@@ -107,9 +106,9 @@ record IndexDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.
     }
 
     private void rewrite(Function<IndexDefinition, Optional<IndexDefinition>> change) throws IOException {
-        List<ProjectFile> changed = rewritten(factory.plans().catalog(), change);
+        List<ProjectFile> changed = rewritten(files.catalog(), change);
         if (!changed.isEmpty()) {
-            files.write(changed, List.of(), List.of());
+            files.write(changed, List.of());
         }
     }
 

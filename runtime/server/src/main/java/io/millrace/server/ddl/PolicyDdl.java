@@ -37,7 +37,7 @@ final class PolicyDdl {
     private final ProjectEdits.DdlClient client;
 
     PolicyDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.DdlClient client) {
-        this.catalog = factory.plans().catalog();
+        this.catalog = files.catalog();
         this.policies = new ProjectPolicies(factory.project().folder(), catalog, null);
         this.served = factory.servedTables();
         this.enforcer = factory.policies();
@@ -46,8 +46,9 @@ final class PolicyDdl {
     }
 
     /** A policy would not follow its table. */
-    static void requireNone(ProjectPipelineFactory factory, String table, String verb) {
-        if (factory.policies().isDeclared(table)) {
+    static void requireNone(ProjectPipelineFactory factory, ProjectCatalog catalog, String table, String verb) {
+        ProjectPolicies declared = new ProjectPolicies(factory.project().folder(), catalog, null);
+        if (declared.isUnclear(table) || !declared.of(table).isEmpty()) {
             throw new SqlFailure(
                     SqlState.HAS_DEPENDENTS,
                     "cannot " + verb + " \"" + table + "\" because it has row-level security",
@@ -76,9 +77,9 @@ final class PolicyDdl {
     }
 
     private void create(PolicyStatement statement, String table, String text) throws IOException {
-        TableDescriptor columns = served.find(table)
-                .orElseThrow(() -> SqlTables.unknown(table, served.names(), -1))
-                .descriptor();
+        TableDescriptor columns =
+                files.descriptor(table).orElseThrow(() -> SqlTables.unknown(table, served.names(), -1));
+        files.dependOn(Stream.ofNullable(TableDdl.find(catalog, table)).toList());
         Optional.ofNullable(statement.policy())
                 .flatMap(policy -> PolicyReader.mismatch(columns, policy))
                 .ifPresent(reason -> {
@@ -117,12 +118,9 @@ final class PolicyDdl {
             deleted.add(files.deleted(ownFile(files, each)));
         }
         if (statement.action() == PolicyStatement.Action.DISABLE) {
-            files.write(
-                    deleted,
-                    List.of(new Step.SetProtection(table, null)),
-                    List.of(new Step.SetProtection(table, accepted)));
+            files.write(deleted, List.of(new Step.SetProtection(table, null)));
         } else {
-            files.commit(deleted, List.of(new Step.DropPolicy(table, statement.name())));
+            files.write(deleted, List.of(new Step.DropPolicy(table, statement.name())));
         }
     }
 

@@ -1,19 +1,16 @@
 package io.millrace.server.ddl;
 
-import io.millrace.app.edit.StoredRows;
+import io.millrace.app.edit.EditedRows;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.app.rules.TableCompiler;
-import io.millrace.connect.kafka.CopiedTopic;
 import io.millrace.kafka.KafkaClients;
-import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.postgres.syntax.ColumnDefinition;
 import io.millrace.planner.postgres.syntax.TableDefinition;
 import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
-import io.millrace.server.catalog.Step;
-import io.millrace.server.change.TableCopy;
-import io.millrace.server.editable.StoredRowsCheck;
 import io.millrace.server.editable.TableWriter;
 import io.millrace.server.running.EditableTables;
 import io.millrace.server.running.ProjectPipelineFactory;
@@ -21,26 +18,22 @@ import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.table.GeneratedKey;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Changes the definition of an editable table together with its rows. A copy of the rows is kept until the transaction ends, for a
- * rollback or a crash. Then they are converted, and the file is replaced.
- *
- * <p>If the new values only add fields, they are written into the table's topic, and its readers continue. Otherwise they are staged, and
- * replace that topic when the new definition is opened.
- */
+/** Converts the rows of an editable table for its new definition, in the draft of a transaction. */
 final class TableAlteration {
 
     private final EditableTables tables;
     private final FileChanges files;
+    private final ServedTables served;
+    private final ProjectEdits.DdlClient client;
     private final KafkaClients clients;
 
-    TableAlteration(ProjectPipelineFactory factory, FileChanges files) {
+    TableAlteration(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.DdlClient client) {
+        this.client = client;
+        this.served = factory.servedTables();
 
         this.tables = factory.editable();
         this.files = files;
@@ -54,20 +47,15 @@ final class TableAlteration {
      * @param next the project with the new definition
      */
     @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of an array are nullable
-    void apply(TableDefinition altered, ProjectSchema next, Definition table, ProjectEdits.DdlClient client)
-            throws IOException {
-
-        ProjectFile file = next.catalog().fileOf(table);
+    void apply(TableDefinition altered, ProjectSchema next, Definition table) {
 
         TableRules rules = tables.rulesOf(next, table);
         String name = rules.descriptor().name();
-        tables.requireInEffect(name);
-        TableRules old = tables.writer(name).rules();
+        DraftTable before = withOwnWrites(name);
+        TableRules old = before.rules();
         List<RowExpression> sources = sources(altered, next, old.descriptor(), rules.descriptor());
-        tables.sequences().define(next, true);
-        install(
-                file,
-                rules.descriptor(),
+        DraftTable after = before.altered(
+                rules,
                 stored -> stored.converted(
                         rules,
                         json -> {
@@ -78,6 +66,7 @@ final class TableAlteration {
                                     .toArray();
                         },
                         client.environment()));
+        files.draft().tables.put(name, after);
     }
 
     private static List<RowExpression> sources(
@@ -96,43 +85,43 @@ final class TableAlteration {
         return sources;
     }
 
-    private void install(ProjectFile file, TableDescriptor table, UnaryOperator<StoredRows> convert)
-            throws IOException {
-        TableWriter writer = tables.writer(table.name());
-        TableDescriptor old = writer.descriptor();
-        try {
-            tables.log().freeze(writer);
-            StoredRows stored = StoredRows.read(clients, table.topic());
-            StoredRows wanted = convert.apply(stored);
-            if (old.equals(table) || (stored.agreesWith(wanted, old) && StoredRowsCheck.historyFits(clients, table))) {
-                List<ProjectEdits.Change> changes = stored.changesTo(wanted);
-                if (!changes.isEmpty()) {
-                    keepForRollback(old, stored);
-                }
-                tables.log().rewrite(writer, changes);
-            } else {
-                keepForRollback(old, stored);
-                new TableCopy(clients.bootstrapServers())
-                        .stage(table.topic(), EditableTables.versionOf(table), wanted.byKey());
-            }
-            tables.expect(table, true);
-            files.write(file);
-            tables.requireInEffect(table.name());
-            var unused = writer.present();
-        } finally {
-            tables.expect(table, false);
-            writer.thaw();
+    private DraftTable withOwnWrites(String name) {
+        DraftTable table = files.draft().tables.get(name);
+        if (table == null) {
+            tables.requireInEffect(name);
+            TableWriter writer = tables.writer(name);
+            var unused = tables.log().present(writer);
+            table = new DraftTable(served, writer.rules(), new DraftTable.Base(clients, writer.rules(), false));
         }
+        files.absorbedWrites().add(name);
+        return table.with(client.writesTo(name));
     }
 
-    private void keepForRollback(TableDescriptor table, StoredRows rows) {
-        String copy = TableCopy.newUndoTopic(table.topic());
-        files.atEnd(new Step.DeleteTopic(copy));
-        new TableCopy(clients.bootstrapServers()).write(table.topic(), copy, rows.byKey());
-        files.onRollback(new Step.RestoreRows(
-                table.name(),
-                copy,
-                EditableTables.versionOf(table),
-                CopiedTopic.idOf(clients, table.topic()).toString()));
+    /**
+     * A statement has changed a type or a function. The tables that use it get their new rules, which their rows must meet.
+     *
+     * @param before the project without that statement
+     */
+    void followDefinitions(ProjectCatalog before) {
+        ProjectSchema old = ProjectSchema.of(before);
+        ProjectSchema next = ProjectSchema.of(files.catalog());
+        for (Definition table : next.catalog().editableTables()) {
+            String name = DefinitionFiles.nameOf(table);
+            Definition former = TableDdl.find(before, name);
+            if (former != null && !old.fingerprint(former).equals(next.fingerprint(table))) {
+                files.dependOn(List.of(table));
+                ClientTransaction.lock(client, name);
+                TableRules rules = tables.rulesOf(next, table);
+                DraftTable current = withOwnWrites(name);
+                files.draft()
+                        .tables
+                        .put(
+                                name,
+                                current.altered(
+                                        rules,
+                                        stored -> EditedRows.of(
+                                                stored, current.descriptor(), rules, client.environment()::nextValue)));
+            }
+        }
     }
 }

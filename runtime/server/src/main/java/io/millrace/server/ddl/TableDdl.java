@@ -21,7 +21,6 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +29,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +42,7 @@ final class TableDdl {
     private final ProjectEdits.DdlClient client;
     private final ProjectSchema project;
     private final IndexDdl indexes;
+    private final SequenceFiles sequences;
 
     private final List<String> warnings = new ArrayList<>();
 
@@ -57,7 +56,8 @@ final class TableDdl {
         this.files = files;
         this.client = client;
         this.indexes = new IndexDdl(factory, files, client);
-        this.project = ProjectSchema.of(factory.plans().catalog());
+        this.project = ProjectSchema.of(files.catalog());
+        this.sequences = new SequenceFiles(project, files);
     }
 
     /** @param text the statement, without comments */
@@ -118,7 +118,7 @@ final class TableDdl {
                 .orElse(written);
     }
 
-    private static @Nullable Definition find(ProjectCatalog catalog, String table) {
+    static @Nullable Definition find(ProjectCatalog catalog, String table) {
         return DefinitionFiles.find(catalog, ClientDdl.Kind.TABLE, table);
     }
 
@@ -129,16 +129,16 @@ final class TableDdl {
         warnings.add(reason + ", skipping");
     }
 
-    private static boolean isAlterable(Definition table) {
+    static boolean isAlterable(Definition table) {
         return table.isEditable() && table.create().dialect() == SqlDialect.POSTGRES;
     }
 
-    private static TableDefinition parse(Definition table) {
+    static TableDefinition parse(Definition table) {
         return TableDefinition.parse(FileSchema.tokensOf(table.create()));
     }
 
     private void alter(Definition table, Consumer<TableDefinition> change, String text) throws IOException {
-        ProjectCatalog catalog = factory.plans().catalog();
+        ProjectCatalog catalog = files.catalog();
         ProjectFile own = catalog.fileOf(table);
         String name = table.place().name().text();
         if (!isAlterable(table)) {
@@ -147,8 +147,8 @@ final class TableDdl {
                     "\"" + name + "\" is not an editable table in PostgreSQL's dialect",
                     "Edit " + own.path() + " instead.");
         }
+        ClientTransaction.lock(client, name);
         files.requireUnchanged(own);
-        client.requireExclusive(name);
         TableDefinition altered = parse(table);
         Map<String, String> columns = altered.alter(change);
         altered.ensureKey();
@@ -166,7 +166,8 @@ final class TableDdl {
         }
         definitions.requireReadersFit(next, now, client);
         ProjectSchema schema = ProjectSchema.of(next);
-        new TableAlteration(factory, files).apply(altered, schema, now, client);
+        files.write(file);
+        new TableAlteration(factory, files, client).apply(altered, schema, now);
         indexes.followColumns(name, columns);
         for (ColumnDefinition column : altered.columns()) {
             column.sequence()
@@ -177,7 +178,7 @@ final class TableDdl {
     }
 
     private void dropIndex(String written) throws IOException {
-        Function<String, Optional<Definition>> owner = index -> factory.plans().catalog().editableTables().stream()
+        Function<String, Optional<Definition>> owner = index -> files.catalog().editableTables().stream()
                 .filter(table -> isAlterable(table)
                         && !new SchemaStatement.DropIndexes(List.of(index))
                                 .of(parse(table))
@@ -216,38 +217,22 @@ final class TableDdl {
         }
     }
 
-    private static String textOf(String sequence, SequenceOptions options) {
-        return ("create sequence " + Clause.path(sequence) + " " + options.sql()).strip() + ";\n";
-    }
-
     private void createSequence(String name, SchemaStatement.CreateSequence create) throws IOException {
         requireFileName(name);
         if (project.sequences().containsKey(name) || find(project.catalog(), name) != null) {
             skip(create.isConditional(), SqlState.DUPLICATE_TABLE, "relation \"" + name + "\" already exists");
         } else {
-            files.write(files.file(files.freePath(name), textOf(name, create.options())));
+            files.write(files.file(files.freePath(name), SequenceFiles.textOf(name, create.options())));
         }
     }
 
-    private ProjectSchema.Sequence sequence(String name) {
-        return requireNonNull(project.sequences().get(name));
-    }
-
-    private boolean hasOwnFile(String name) {
-        return sequence(name)
-                .file()
-                .source()
-                .text()
-                .equals(textOf(name, sequence(name).options()));
-    }
-
     private void alterSequence(String name, SchemaStatement.AlterSequence alter) throws IOException {
-        ProjectSchema.Sequence old = sequence(name);
+        ProjectSchema.Sequence old = sequences.sequence(name);
         SequenceOptions options = old.options().with(alter.options()).checked(alter.at());
         if (!options.sql().equals(old.options().sql())) {
             files.write(
-                    hasOwnFile(name)
-                            ? files.file(old.file().path(), textOf(name, options))
+                    sequences.hasOwnFile(name)
+                            ? files.file(old.file().path(), SequenceFiles.textOf(name, options))
                             : files.appended(
                                     old.file(),
                                     "alter sequence " + Clause.path(name) + " "
@@ -258,60 +243,7 @@ final class TableDdl {
         }
     }
 
-    private List<String> usersOf(String sequence) {
-        return project.catalog().editableTables().stream()
-                .filter(TableDdl::isAlterable)
-                .map(TableDdl::parse)
-                .filter(table -> table.sequences()
-                        .anyMatch(name -> project.sequenceOf(table.name(), name).equals(sequence)))
-                .map(TableDefinition::name)
-                .toList();
-    }
-
     private void dropSequences(List<String> names) throws IOException {
-        files.delete(filesOf(names, Set.of()));
-    }
-
-    /**
-     * The further files that go with some sequences.
-     *
-     * @param deleted the files that go anyway
-     */
-    Set<String> filesOfSequences(Predicate<String> isDropped, Set<String> deleted) throws IOException {
-        return filesOf(project.sequences().keySet().stream().filter(isDropped).toList(), deleted);
-    }
-
-    private Set<String> filesOf(List<String> names, Set<String> deleted) throws IOException {
-        Set<String> paths = new HashSet<>();
-        for (String name : names) {
-            ProjectFile file = sequence(name).file();
-            List<String> users = usersOf(name).stream()
-                    .filter(table -> !deleted.contains(project.catalog()
-                            .fileOf(requireNonNull(find(project.catalog(), table)))
-                            .path()))
-                    .toList();
-            if (!users.isEmpty()) {
-                throw new SqlFailure(
-                        SqlState.HAS_DEPENDENTS,
-                        "cannot drop sequence \"" + name + "\" because it is used by " + String.join(", ", users),
-                        "Drop that default first. CASCADE does not do that.");
-            } else if (!hasOwnFile(name) && !deleted.contains(file.path())) {
-                throw new SqlFailure(
-                        SqlState.NOT_SUPPORTED,
-                        "no client has written " + file.path() + ", which defines \"" + name + "\"",
-                        "Edit it instead.");
-            }
-            files.requireUnchanged(file);
-            paths.add(file.path());
-        }
-        return paths;
-    }
-
-    /** The files of the sequences that are dropped with a table. */
-    Set<String> filesOwnedBy(String table) {
-        return project.sequencesOwnedBy(table).values().stream()
-                .filter(name -> hasOwnFile(name) && Set.of(table).containsAll(usersOf(name)))
-                .map(name -> sequence(name).file().path())
-                .collect(Collectors.toSet());
+        files.delete(sequences.droppedWith(names::contains, Set.of()));
     }
 }

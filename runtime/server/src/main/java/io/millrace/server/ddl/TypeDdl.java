@@ -3,22 +3,22 @@ package io.millrace.server.ddl;
 import io.millrace.base.SearchPath;
 import io.millrace.planner.TypeStatements;
 import io.millrace.planner.catalog.ProjectCatalog;
-import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
+import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Runs a client's {@code CREATE}, {@code ALTER} or {@code DROP} of a type or a domain. */
-record TypeDdl(ProjectCatalog catalog, FileChanges files) {
+record TypeDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.DdlClient client) {
     ProjectEdits.Defined run(SqlStatement statement) throws IOException {
+        ProjectCatalog catalog = files.catalog();
         SqlStatement resolved = catalog.names().resolve(statement, SearchPath.DEFAULT);
         StatementNames.Mention subject = StatementNames.subject(resolved).orElseThrow();
         String name = subject.name().text();
@@ -37,35 +37,12 @@ record TypeDdl(ProjectCatalog catalog, FileChanges files) {
             files.write(files.file(files.freePath(name), statement.text() + ";\n"));
         } else if (statement.kind() == StatementKind.ALTER) {
             files.write(files.appended(catalog.fileOf(existing), statement.text()));
+            new TableAlteration(factory, files, client).followDefinitions(catalog);
         } else {
-            drop(existing);
+            var unusedPath = files.ownFile(catalog, existing);
+            new DropDdl(factory, files, client).definitions(List.of(existing));
         }
         return new ProjectEdits.Defined(name, List.of());
-    }
-
-    private void drop(Definition type) throws IOException {
-        StatementNames.Name name = type.place().name();
-        List<String> users = catalog.definitions().all().stream()
-                .filter(other -> !other.equals(type)
-                        && catalog.definitions().needs(other.create()).stream()
-                                .anyMatch(use -> use.name().equals(name)))
-                .map(other -> other.place().name().text())
-                .toList();
-        ProjectFile file = catalog.fileOf(type);
-
-        if (!users.isEmpty()) {
-            throw new SqlFailure(
-                    SqlState.HAS_DEPENDENTS,
-                    "cannot drop type \"" + name.text() + "\" because it is used by " + String.join(", ", users),
-                    "Drop or change those first. CASCADE does not do that.");
-        } else if (!isAlone(type)) {
-            throw new SqlFailure(
-                    SqlState.NOT_SUPPORTED,
-                    file.path() + " holds more than the definition of \"" + name.text() + "\"",
-                    "Edit " + file.path() + " instead.");
-        }
-        files.requireUnchanged(file);
-        files.delete(Set.of(file.path()));
     }
 
     /** Whether its file has only its own statements. */

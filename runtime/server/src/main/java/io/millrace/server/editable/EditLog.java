@@ -77,18 +77,6 @@ public final class EditLog {
         }
     }
 
-    /** Changes the rows of a frozen table. */
-    public void rewrite(TableWriter writer, List<ProjectEdits.Change> changes) {
-        if (!changes.isEmpty()) {
-            open(
-                    writer,
-                    Objects.requireNonNull(writer.table()),
-                    writer.rules().renewed(),
-                    () -> writer.rewrite(changes),
-                    () -> {});
-        }
-    }
-
     /** Closes a writer between two commits, so that another one can use its topic. */
     public void suspend(TableWriter writer) {
         lock.lock();
@@ -126,7 +114,7 @@ public final class EditLog {
     }
 
     /** Waits until a table has all that was committed. */
-    TableMoment present(TableWriter writer) {
+    public TableMoment present(TableWriter writer) {
         lock.lock();
         try {
             return writer.requireVisible();
@@ -167,6 +155,9 @@ public final class EditLog {
                     changes.put(writer, table.changes());
                 }
                 validate.run();
+                if (changes.isEmpty()) {
+                    return;
+                }
                 lastEpoch = epoch;
                 write(changes, epoch);
                 for (TableWriter writer : changes.keySet()) {

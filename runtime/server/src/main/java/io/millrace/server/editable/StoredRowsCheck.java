@@ -112,7 +112,7 @@ public final class StoredRowsCheck {
                 .collect(Collectors.toSet());
     }
 
-    static boolean exists(KafkaClients clients, String topic) {
+    public static boolean exists(KafkaClients clients, String topic) {
         try (Topics topics = new Topics(clients, TIMEOUT)) {
             return topics.list().contains(topic);
         }

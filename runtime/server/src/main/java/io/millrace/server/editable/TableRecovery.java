@@ -32,8 +32,26 @@ public final class TableRecovery {
         this.writer = writer;
     }
 
-    /** If the statement has replaced the table's topic, the rows are staged, and replace it again when the table is opened. */
-    public void restore(Step.RestoreRows step) {
+    public void write(Step.WriteRows step) {
+        String copy = step.copy();
+        if (copy == null) {
+            return;
+        }
+        try {
+            writer.connect();
+            TableWriter.createTopic(clients, writer.topic());
+            appendDifference(copy);
+        } finally {
+            writer.close();
+        }
+    }
+
+    private void appendDifference(String copy) {
+        writer.rewrite(StoredRows.read(clients, writer.topic()).replacementBy(StoredRows.read(clients, copy)));
+    }
+
+    /** Stages the rows. They replace the table's topic when it is opened. */
+    public void replace(Step.ReplaceRows step) {
         String topic = writer.topic();
         TableCopy copies = new TableCopy(clients.bootstrapServers());
         try {
@@ -41,7 +59,7 @@ public final class TableRecovery {
             copies.discardStaged(topic);
             if (StoredRowsCheck.exists(clients, topic)
                     && CopiedTopic.idOf(clients, topic).toString().equals(step.topicId())) {
-                writer.rewrite(StoredRows.read(clients, topic).replacementBy(StoredRows.read(clients, step.copy())));
+                appendDifference(step.copy());
             } else {
                 copies.stageFrom(step.copy(), topic, step.version());
             }

@@ -148,15 +148,12 @@ public final class TableWriter implements ProjectEdits.EditableTable {
      * @param show serves the table
      */
     void open(PlannedTable definition, TableRules newRules, Runnable check, Runnable show) {
-        try (Topics topics = new Topics(clients, TIMEOUT);
-                Admin admin = clients.admin(TIMEOUT)) {
+        try (Admin admin = clients.admin(TIMEOUT)) {
             if (producer == null) {
                 connect();
             }
             check.run();
-            NewTopic wanted = ServedFormat.withCompactionLag(
-                    ServedFormat.newTopic(topic, true, Optional.of(1), Optional.empty()), clients.bootstrapServers());
-            topics.create(new TopicSpec(topic, 1, wanted.configs()));
+            createTopic(clients, topic);
             TopicDescription description = Objects.requireNonNull(
                     admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic));
             TopicPartition partition = new TopicPartition(topic, 0);
@@ -180,6 +177,15 @@ public final class TableWriter implements ProjectEdits.EditableTable {
         } catch (InterruptedException e) {
             close();
             throw new InterruptException(e);
+        }
+    }
+
+    /** Creates a topic for the rows of an editable table, unless it exists. */
+    public static void createTopic(KafkaClients clients, String topic) {
+        NewTopic wanted = ServedFormat.withCompactionLag(
+                ServedFormat.newTopic(topic, true, Optional.of(1), Optional.empty()), clients.bootstrapServers());
+        try (Topics topics = new Topics(clients, TIMEOUT)) {
+            topics.create(new TopicSpec(topic, 1, wanted.configs()));
         }
     }
 

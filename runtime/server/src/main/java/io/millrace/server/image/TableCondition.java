@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = TableCondition.Refilling.class, name = "refilling"),
     @JsonSubTypes.Type(value = TableCondition.EarlierPolicies.class, name = "earlier-policies"),
     @JsonSubTypes.Type(value = TableCondition.Altered.class, name = "altered"),
-    @JsonSubTypes.Type(value = TableCondition.Uncommitted.class, name = "uncommitted"),
     @JsonSubTypes.Type(value = TableCondition.NotMaintained.class, name = "not-maintained"),
     @JsonSubTypes.Type(value = TableCondition.LeaderSilent.class, name = "leader-silent"),
     @JsonSubTypes.Type(value = TableCondition.Unknown.class, name = "unknown")
@@ -140,20 +139,11 @@ public sealed interface TableCondition {
         }
     }
 
-    /** The topic has rows that a rollback would take back, so a replica refuses reads. */
+    /** A commit is replacing the topic's rows, so a replica refuses reads. */
     record Altered() implements TableCondition {
         @Override
         public String warning(String table) {
-            return "Table " + table + " is being rewritten by a transaction that has not ended.";
-        }
-    }
-
-    /** An open transaction has converted the rows of an editable table: this one, or one that it is computed from. */
-    record Uncommitted(String altered) implements TableCondition {
-        @Override
-        public String warning(String table) {
-            return "Table " + table + " may show the effect of an ALTER TABLE of " + altered
-                    + " that is not committed.";
+            return "Table " + table + " is being rewritten by DDL.";
         }
     }
 

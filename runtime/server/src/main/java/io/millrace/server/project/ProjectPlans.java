@@ -171,9 +171,31 @@ public final class ProjectPlans implements ProjectPlanner.Placement {
         return plannerOf(catalog).editable(table);
     }
 
-    /** Plans a pipeline of a catalog that is not in use yet. */
-    public synchronized PlannedScript tryOut(ProjectCatalog catalog, Pipeline pipeline) {
-        return plannerOf(catalog).plan(pipeline);
+    /**
+     * Plans a pipeline of a catalog that is not in use yet.
+     *
+     * @param dropped the tables whose present pipelines will have ended by then, and so do not decide what their readers get
+     */
+    public synchronized PlannedScript tryOut(ProjectCatalog catalog, Pipeline pipeline, Set<String> dropped) {
+        ProjectPlanner.Placement placement = new ProjectPlanner.Placement() {
+            @Override
+            public Optional<PlannedTable> running(String table) {
+                return dropped.contains(table) ? Optional.empty() : ProjectPlans.this.running(table);
+            }
+
+            @Override
+            public PlannedScript effective(Pipeline writer, PlannedScript planned) {
+                return planned.sinks().stream().anyMatch(table -> dropped.contains(table.name()))
+                        ? planned
+                        : ProjectPlans.this.effective(writer, planned);
+            }
+
+            @Override
+            public boolean passesWatermarks(Pipeline writer, PlannedScript planned) {
+                return ProjectPlans.this.passesWatermarks(writer, planned);
+            }
+        };
+        return new ProjectPlanner(catalog, this::planOrKeep, placement).plan(pipeline);
     }
 
     /** The names of the tables that a pipeline defines by a query. */

@@ -5,6 +5,7 @@ import io.millrace.app.pipeline.TopicColumns;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -15,12 +16,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the topics that a project's tables name, and deletes those of its served tables. */
 public final class ProjectTopics {
     private static final Duration ANSWER = Duration.ofSeconds(10);
+
+    private static final String COPY_PREFIX = InternalTopics.VERSION_PREFIX + "commit-";
 
     private final Project project;
     private final TableTraits traits;
@@ -84,10 +88,16 @@ public final class ProjectTopics {
      */
     public void deleteAsLeader(String topic, Runnable requireLead) {
         try (Topics topics = new Topics(project.bootstrapServers(), ANSWER)) {
-            Map<String, Uuid> ids = topics.ids(name -> name.equals(topic) || ServedFormat.isVersionTopic(name, topic));
+            Map<String, Uuid> ids = topics.ids(name ->
+                    name.equals(topic) || (ServedFormat.isVersionTopic(name, topic) && !name.startsWith(COPY_PREFIX)));
             requireLead.run();
             ids.forEach(topics::delete);
         }
+    }
+
+    /** A new name for rows that a commit is going to give a table. It has the rights of the table's topic, and outlasts its deletion. */
+    public static String newCopyOf(String topic) {
+        return COPY_PREFIX + ServedFormat.shortId(UUID.randomUUID().toString()) + "." + topic;
     }
 
     /** Plans a pipeline. Columns are inferred from events, which cannot be sent before their topic exists. */

@@ -26,6 +26,7 @@ import io.millrace.server.project.ProjectGraph;
 import io.millrace.server.project.ProjectPlans;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Scannable;
+import io.millrace.sql.table.UncommittedTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.Reader;
@@ -52,6 +53,7 @@ public final class DefinedRelations implements ProjectRelations {
 
     private final Supplier<@Nullable ProjectPipelineFactory> started;
     private final Semaphore scans;
+    private final UncommittedTables uncommitted;
 
     /** Null if it follows the project. */
     private final @Nullable Known pinned;
@@ -67,15 +69,31 @@ public final class DefinedRelations implements ProjectRelations {
             Map<String, PlannedScript> plans,
             Map<String, PlannedScript> queries,
             Map<String, SqlFailure> failures,
-            RelationInputs inputs) {}
+            RelationInputs inputs) {
+        Known(ProjectPipelineFactory factory, ProjectCatalog catalog) {
+            this(
+                    factory,
+                    catalog,
+                    relationsOf(catalog),
+                    new ConcurrentHashMap<>(),
+                    new ConcurrentHashMap<>(),
+                    new ConcurrentHashMap<>(),
+                    new ConcurrentHashMap<>(),
+                    new RelationInputs(catalog));
+        }
+    }
 
     /** @param started gives null until the project has started */
     public DefinedRelations(Supplier<@Nullable ProjectPipelineFactory> started) {
-        this(started, new Semaphore(MAX_SCANS), null);
+        this(started, new Semaphore(MAX_SCANS), null, UncommittedTables.NONE);
     }
 
     private DefinedRelations(
-            Supplier<@Nullable ProjectPipelineFactory> started, Semaphore scans, @Nullable Known pinned) {
+            Supplier<@Nullable ProjectPipelineFactory> started,
+            Semaphore scans,
+            @Nullable Known pinned,
+            UncommittedTables uncommitted) {
+        this.uncommitted = uncommitted;
         this.started = started;
         this.scans = scans;
         this.pinned = pinned;
@@ -84,7 +102,17 @@ public final class DefinedRelations implements ProjectRelations {
     @Override
     public ProjectRelations pinned() {
         Known now = known();
-        return now == null ? ProjectRelations.NONE : new DefinedRelations(started, scans, now);
+        return now == null ? ProjectRelations.NONE : new DefinedRelations(started, scans, now, uncommitted);
+    }
+
+    /** The relations as a transaction has defined them. */
+    public ProjectRelations of(ProjectCatalog catalog, UncommittedTables tables) {
+        return new DefinedRelations(started, scans, new Known(Objects.requireNonNull(started.get()), catalog), tables);
+    }
+
+    @Override
+    public UncommittedTables uncommitted() {
+        return uncommitted;
     }
 
     private @Nullable Known known() {
@@ -93,17 +121,8 @@ public final class DefinedRelations implements ProjectRelations {
             return pinned;
         }
         ProjectCatalog catalog = factory.plans().catalog();
-        return known.updateAndGet(last -> last != null && last.catalog().equals(catalog)
-                ? last
-                : new Known(
-                        factory,
-                        catalog,
-                        relationsOf(catalog),
-                        new ConcurrentHashMap<>(),
-                        new ConcurrentHashMap<>(),
-                        new ConcurrentHashMap<>(),
-                        new ConcurrentHashMap<>(),
-                        new RelationInputs(catalog)));
+        return known.updateAndGet(
+                last -> last != null && last.catalog().equals(catalog) ? last : new Known(factory, catalog));
     }
 
     static List<Relation> relationsOf(ProjectCatalog catalog) {
@@ -163,7 +182,7 @@ public final class DefinedRelations implements ProjectRelations {
     @Override
     public void describe(String name, boolean isRead) {
         Known now = Objects.requireNonNull(known());
-        if (!isRead && !now.columns().containsKey(name)) {
+        if (!isRead && !now.columns().containsKey(name) && !uncommitted.hidden().contains(name)) {
             now.factory().graph().newestVersions().stream()
                     .flatMap(script -> script.tables().stream())
                     .filter(table -> table.name().equals(name))
@@ -212,6 +231,12 @@ public final class DefinedRelations implements ProjectRelations {
 
     /** Plans a statement as if it were a file of the project. */
     public static PlannedScript planStatement(ProjectPlans plans, ProjectCatalog catalog, String statement) {
+        return planStatement(plans, catalog, statement, Set.of());
+    }
+
+    /** @param dropped see {@link ProjectPlans#tryOut} */
+    public static PlannedScript planStatement(
+            ProjectPlans plans, ProjectCatalog catalog, String statement, Set<String> dropped) {
         SqlFile file = new SqlFile(QUERY_FILE, statement);
         ProjectCatalog extended = catalog.with(ProjectFile.read(QUERY_FILE, () -> file, Map.of()));
         return plans.tryOut(
@@ -219,7 +244,8 @@ public final class DefinedRelations implements ProjectRelations {
                 extended.pipelines().stream()
                         .filter(each -> each.file().path().equals(QUERY_FILE))
                         .findFirst()
-                        .orElseThrow());
+                        .orElseThrow(),
+                dropped);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.millrace.app.rules.ProjectSchema;
 import io.millrace.app.rules.TableCompiler;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedTable;
@@ -15,6 +16,7 @@ import io.millrace.planner.text.EditableSyntax;
 import io.millrace.planner.text.SqlError;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.catalog.DefinedFile;
 import io.millrace.server.change.TableCopy;
 import io.millrace.server.editable.DefinitionCheck;
 import io.millrace.server.editable.EditLog;
@@ -57,13 +59,10 @@ public final class EditableTables implements AutoCloseable {
     private final StoredSequences sequences;
     /** By table, what its present rules were made from. */
     private final Map<String, Set<String>> fingerprints = new HashMap<>();
-    /** The definitions for which a client's statement has prepared the rows. */
-    private final Set<TableDescriptor> expected = new HashSet<>();
+    /** The tables whose rows a step has prepared for their next definition. */
+    private final Set<String> prepared = new HashSet<>();
 
-    /** The tables whose rows a rollback has prepared for their next definition. */
-    private final Set<String> restored = new HashSet<>();
-
-    /** These stay closed until the files of a rollback have been read. */
+    /** These stay closed until the files of a change have been read. */
     private final Set<String> suspended = new HashSet<>();
 
     private final Map<String, TableWriter> writers = new ConcurrentHashMap<>();
@@ -151,7 +150,7 @@ public final class EditableTables implements AutoCloseable {
 
     /** Stops writing and serving a table, if it is an editable one. */
     public synchronized void remove(String name) {
-        restored.remove(name);
+        prepared.remove(name);
         TableWriter writer = writers.remove(name);
         if (writer != null) {
             served.showAgain(name);
@@ -169,8 +168,8 @@ public final class EditableTables implements AutoCloseable {
         return new TableRecovery(servers, new TableWriter(name, servers, served, log));
     }
 
-    public synchronized void rowsRestored(String name) {
-        restored.add(name);
+    public synchronized void rowsPrepared(String name) {
+        prepared.add(name);
     }
 
     /** The catalog has the definitions that the suspended tables are to be opened with. */
@@ -238,10 +237,9 @@ public final class EditableTables implements AutoCloseable {
     private void prepareRows(Definition definition, TableWriter writer, TableRules rules, ProjectSchema project) {
         TableDescriptor table = rules.descriptor();
         KafkaClients clients = KafkaClients.of(factory.project().bootstrapServers(), "millrace-edits");
-        boolean isRestored = restored.remove(table.name());
-        boolean isPrepared = expected.remove(table) || isRestored;
+        boolean isPrepared = prepared.remove(table.name());
         TableCopy copies = new TableCopy(clients.bootstrapServers());
-        if ((isPrepared || !writer.isFrozen()) && copies.isStaged(table.topic())) {
+        if (copies.isStaged(table.topic())) {
             served.withhold(table.name());
             try {
                 copies.finish(List.of(table.topic()), versionOf(table));
@@ -252,6 +250,8 @@ public final class EditableTables implements AutoCloseable {
         }
         if (isPrepared) {
             return;
+        } else if (isDefinedByClient(project.catalog(), definition)) {
+            renames.accepted(table); // a crash may have come between the step and this
         }
         DefinitionCheck check = new DefinitionCheck(clients, renames, project, definition, rules);
         writer.rewrite(check.conversion(stored -> {
@@ -262,7 +262,16 @@ public final class EditableTables implements AutoCloseable {
         check.requireFit(true);
     }
 
-    /** Names the rows that are staged for a definition; see {@code TableAlteration}. */
+    private boolean isDefinedByClient(ProjectCatalog project, Definition table) {
+        DefinedFile recorded =
+                factory.catalog().image().files().get(project.fileOf(table).path());
+        return recorded != null
+                && !recorded.isAdopted()
+                && table.file().text().equals(recorded.text())
+                && ClientDdl.isAlone(table.create());
+    }
+
+    /** Names the rows that are staged for a definition. */
     public static String versionOf(TableDescriptor table) {
         String form = table.storedColumns().stream()
                         .map(column -> column.name() + " " + column.type())
@@ -276,15 +285,6 @@ public final class EditableTables implements AutoCloseable {
     public TableRules rulesOf(ProjectSchema project, Definition table) {
         return TableCompiler.rules(
                 project, table.create(), Serving.descriptor(factory.plans().editable(project.catalog(), table)));
-    }
-
-    /** Says whether the rows are ready for a definition that is about to appear in the files. */
-    public synchronized void expect(TableDescriptor table, boolean isExpected) {
-        if (isExpected) {
-            expected.add(table);
-        } else {
-            expected.remove(table);
-        }
     }
 
     /** Fails unless a table has the definition of its file. */
@@ -332,7 +332,7 @@ public final class EditableTables implements AutoCloseable {
                     "table \"" + name + "\" cannot be written: " + problem.getMessage(),
                     problem instanceof MillraceException known ? known.hint() : null);
         }
-        throw notEditable(name);
+        throw notEditable(factory.plans().catalog(), name);
     }
 
     private static <T> @Nullable T find(Map<String, T> byName, String name) {
@@ -345,8 +345,8 @@ public final class EditableTables implements AutoCloseable {
                                 .orElse(name));
     }
 
-    private SqlFailure notEditable(String name) {
-        ProjectCatalog current = factory.plans().catalog();
+    /** Why a table cannot be written. */
+    public SqlFailure notEditable(ProjectCatalog current, String name) {
         Definition table = current.definitions().relations().stream()
                 .filter(each -> nameOf(each).equalsIgnoreCase(name))
                 .max(Comparator.comparing(Definition::isInUse).thenComparing(Definition::isWritten))

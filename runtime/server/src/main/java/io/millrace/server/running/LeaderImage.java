@@ -15,7 +15,6 @@ import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableState;
 import io.millrace.server.catalog.CatalogImage;
-import io.millrace.server.catalog.Step;
 import io.millrace.server.image.ImageLog;
 import io.millrace.server.image.ImageSource;
 import io.millrace.server.image.ReadImage;
@@ -193,11 +192,10 @@ public final class LeaderImage implements ImageSource {
     private Map<String, TableStatus> statuses(
             Collection<String> names, Function<String, @Nullable TablePoint> pointOf) {
         CatalogImage catalog = factory.catalog().image();
-        List<Step> undo = catalog.undoOfOthers("");
-        boolean isChanging = !undo.isEmpty() || catalog.hasUnfinishedChange();
+
         Map<String, TableStatus> statuses = new HashMap<>();
         for (String name : names) {
-            if (isChanging && (catalog.locks(name) || undo.stream().anyMatch(step -> step.overwrites(name)))) {
+            if (catalog.locks(name)) {
                 statuses.put(name, TableStatus.of(new TableCondition.Altered()));
             } else {
                 factory.servedTables()

@@ -69,12 +69,6 @@ public final class PolicyEnforcer {
         return protection;
     }
 
-    /** Whether the files have row-level security for a table. */
-    public boolean isDeclared(String table) {
-        ProjectPolicies declared = Objects.requireNonNull(files);
-        return declared.isUnclear(table) || !declared.of(table).isEmpty();
-    }
-
     /** Called before any table of new files is served. */
     synchronized void declare(ProjectPolicies declared) {
         ProjectPolicies before = files;

@@ -2,7 +2,6 @@ package io.millrace.server.running;
 
 import io.millrace.app.pipeline.LayeredFreshness;
 import io.millrace.engine.align.Timeline;
-import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.table.TableDescriptor;
@@ -65,11 +64,7 @@ public final class TableWarnings {
                 conditions.add(new TableCondition.FaultyPlan(pipeline));
             }
         }
-        for (String altered : catalog.image().convertedTables()) {
-            if (altered.equals(table.name()) || timeline.isReadBehind(ServedFormat.topic(altered), table.topic())) {
-                conditions.add(new TableCondition.Uncommitted(altered));
-            }
-        }
+
         conditions.addAll(0, staleness(table, freshness));
         return conditions;
     }

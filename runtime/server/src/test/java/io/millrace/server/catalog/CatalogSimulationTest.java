@@ -97,7 +97,7 @@ class CatalogSimulationTest {
             }
             assertThat(clients).as("every operation ends").allMatch(SimulatedClient::isIdle);
             assertThat(leader.store.image().transactions()).isEmpty();
-            assertThat(world.topics.keySet()).noneMatch(topic -> topic.startsWith("undo-"));
+            assertThat(world.topics.keySet()).noneMatch(topic -> topic.startsWith("copy-"));
             clients.forEach(client -> client.reconnect(leader));
             needsStart = true;
             step();

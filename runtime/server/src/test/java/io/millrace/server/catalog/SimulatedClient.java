@@ -1,9 +1,9 @@
 package io.millrace.server.catalog;
 
 import io.millrace.data.MillraceException;
-import io.millrace.server.catalog.OpenTransaction.Undo;
 import io.millrace.server.catalog.SimulatedWorld.Fault;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,20 +68,24 @@ final class SimulatedClient {
                 && machine.controller.await(machine.store.image().revision()).isDone()) {
             reconnect(machine);
             operation = new Operation(machine);
-        } else if (possible.size() == 1) {
-            insertDuringRollback(machine);
+        } else {
+            insertDuringChange(machine);
         }
     }
 
-    private void insertDuringRollback(SimulatedMachine machine) {
+    private void insertDuringChange(SimulatedMachine machine) {
         String table = anyTable();
-        Map<String, String> state = new TreeMap<>(possible.iterator().next());
-        if (state.containsKey(table + ".sql")
+        if (possible.stream().allMatch(state -> state.containsKey(table + ".sql"))
                 && (!machine.store.locks(table) || world.fault == Fault.WRITES_IGNORE_LOCKS)) {
             String row = "r" + ++counter;
             append(table, row);
-            state.merge(table, row + " ", String::concat);
-            possible = new LinkedHashSet<>(List.of(state));
+            Set<Map<String, String>> next = new LinkedHashSet<>();
+            for (Map<String, String> before : possible) {
+                Map<String, String> state = new TreeMap<>(before);
+                state.merge(table, row + " ", String::concat);
+                next.add(state);
+            }
+            possible = next;
         }
     }
 
@@ -135,7 +138,7 @@ final class SimulatedClient {
                     outcomes.retainAll(Set.of(state));
                 }
             } catch (MillraceException | CompletionException e) {
-                transaction.rollBackTo(0);
+                transaction.rollBack();
             }
             operation = equals(operation) ? null : operation;
         }
@@ -161,68 +164,64 @@ final class SimulatedClient {
             return edit;
         }
 
+        private long commit(Step... all) {
+            return transaction.decide(List.of(all), null);
+        }
+
+        /** Creates or alters some tables, and perhaps writes a row to another one. */
         private void migrate() {
-            for (int left = world.random.nextInt(3); left >= 0; left--) {
-                Map<String, String> before = new TreeMap<>(state);
-                AtomicInteger savepoint = new AtomicInteger();
-                then(() -> savepoint.set(transaction.depth()));
-                createOrAlter(anyTable());
-                if (world.random.nextInt(5) == 0) {
-                    steps.add(() -> transaction.rollBackTo(savepoint.get()));
-                    state = before;
-                }
-            }
-            String table = anyTable();
+            String written = anyTable();
+            List<Step> all = new ArrayList<>();
+            tables.stream()
+                    .filter(table -> !table.equals(written) && world.random.nextBoolean())
+                    .forEach(table -> all.addAll(createOrAlter(table)));
             if (world.random.nextInt(5) == 0) {
-                steps.add(() -> transaction.rollBackTo(0));
-                return;
-            } else if (state.containsKey(table + ".sql")) {
+                steps.add(transaction::rollBack);
+                return; // its validation fails
+            } else if (state.containsKey(written + ".sql")) {
                 String row = "r" + ++counter;
-                state.merge(table, row + " ", String::concat);
-                steps.add(() -> transaction.prepare(new OpenTransaction.Witness(
-                        table, row, world.rows(table).size())));
+                state.merge(written, row + " ", String::concat);
+                steps.add(() -> transaction.decide(
+                        all,
+                        new OpenTransaction.Witness(
+                                written, row, world.rows(written).size())));
                 decide(() -> 0);
-                then(() -> machine.fenced(() -> append(table, row)));
+                then(() -> machine.fenced(() -> append(written, row)));
+            } else {
+                decide(() -> transaction.decide(all, null));
             }
             decide(transaction::commit);
         }
 
-        private void createOrAlter(String table) {
-            boolean exists = state.containsKey(table + ".sql");
-            Step.WriteFiles files = new Step.WriteFiles(List.of(edit(table, "version " + ++counter)));
-            if (!exists) {
-                steps.add(() -> transaction.change(
-                        List.of(files), new Undo(files.inverse(), new Step.DeleteTable(table, null))));
-                return;
-            }
-            String copy = "undo-" + table + "-" + counter;
-            List<Step> cleanup = List.of(new Step.DeleteTopic(copy));
-            steps.add(() -> transaction.change(List.of(), new Undo(cleanup, cleanup)));
-            then(() -> machine.copy(table, copy, ""));
-            if (world.fault != Fault.NO_UNDO_OF_ROWS) {
-                steps.add(() -> transaction.change(List.of(), new Undo(new Step.RestoreRows(table, copy, "", ""))));
-            }
-            then(() -> machine.copy(table, table, "'"));
+        private List<Step> createOrAlter(String table) {
+            Step files = new Step.WriteFiles(List.of(edit(table, "version " + ++counter)));
             state.computeIfPresent(table, (same, rows) -> rows.replace(" ", "' "));
-            steps.add(() -> transaction.change(List.of(files), new Undo(files.inverse())));
+            if (world.fault == Fault.CONVERTS_BEFORE_COMMIT) {
+                then(() -> machine.copy(table, table, "'"));
+                return List.of(files);
+            }
+            String copy = "copy-" + table + "-" + counter;
+            steps.add(() -> transaction.deleteUnlessCommitted(new Step.DeleteTopic(copy)));
+            then(() -> machine.copy(table, copy, "'"));
+            return List.of(files, new Step.WriteRows(table, copy), new Step.DeleteTopic(copy));
         }
 
         private void drop(String table) {
             Step files = new Step.WriteFiles(List.of(edit(table, null)));
             state.remove(table);
             if (world.fault == Fault.DROP_IN_TWO_CHANGES) {
-                decide(() -> transaction.commitWith(List.of(files)));
+                decide(() -> commit(files));
             }
-            decide(() -> transaction.commitWith(List.of(files, new Step.DeleteTable(table, null))));
+            decide(() -> commit(files, new Step.DeleteTable(table, null)));
         }
 
         private void rename(String from, String to) {
             if (!state.containsKey(to + ".sql")) {
                 Step files = new Step.WriteFiles(List.of(edit(to, state.get(from + ".sql")), edit(from, null)));
                 Optional.ofNullable(state.remove(from)).ifPresent(rows -> state.put(to, rows));
-                steps.add(() -> transaction.change(List.of(), new Undo(new Step.DeleteTopic(to))));
+                steps.add(() -> transaction.deleteUnlessCommitted(new Step.DeleteTopic(to)));
                 then(() -> machine.copy(from, to, ""));
-                decide(() -> transaction.commitWith(List.of(files, new Step.DeleteTable(from, null))));
+                decide(() -> commit(files, new Step.DeleteTable(from, null)));
             }
         }
 
@@ -241,7 +240,7 @@ final class SimulatedClient {
         private void dropPolicy(String table) {
             String policy = "p" + ++counter;
             state.put(table + ".policy", "without " + policy);
-            decide(() -> transaction.commitWith(List.of(new Step.DropPolicy(table, policy))));
+            decide(() -> commit(new Step.DropPolicy(table, policy)));
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.server.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.server.catalog.SimulatedWorld.Fault;
 import java.util.List;
 import java.util.Map;
@@ -86,8 +88,8 @@ final class SimulatedMachine implements CatalogLog, WorkingCopy, CatalogControll
             delete(delete.table());
         } else if (step instanceof Step.DeleteTopic delete) {
             delete(delete.topic());
-        } else if (step instanceof Step.RestoreRows restore) {
-            copy(restore.copy(), restore.table(), "");
+        } else if (step instanceof Step.WriteRows write) {
+            copy(requireNonNull(write.copy()), write.table(), "");
         } else {
             Step.DropPolicy drop = (Step.DropPolicy) step;
             restoreDocument(drop.table(), "without " + drop.policy());

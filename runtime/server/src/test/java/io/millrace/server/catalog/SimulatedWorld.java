@@ -31,7 +31,7 @@ final class SimulatedWorld {
         FILES_ARE_TRUSTED,
         POLICIES_STAY_LOCAL,
         STOP_IS_NOT_RECORDED,
-        NO_UNDO_OF_ROWS,
+        CONVERTS_BEFORE_COMMIT,
         DROP_IN_TWO_CHANGES,
         NO_WITNESS,
         WRITES_IGNORE_LOCKS

@@ -53,6 +53,16 @@ class StoredCatalogTest {
     }
 
     @Test
+    void readsTheStepsOfACommit() {
+        CatalogImage image = CatalogEntry.replay(List.of(ENTRIES.get(0), """
+                {"format":1,"revision":8,"snapshot":null,"records":[{"type":"step-done"},
+                  {"type":"add-undo","transaction":"u","undo":{"onRollback":[],"onCommit":[
+                    {"type":"write-rows","table":"a","copy":"c"},{"type":"write-rows","table":"b","copy":null}]}},
+                  {"type":"commit","transaction":"u"}]}""".getBytes(UTF_8)));
+        assertThat(image.pending()).containsExactly(new Step.WriteRows("a", "c"), new Step.WriteRows("b", null));
+    }
+
+    @Test
     void ignoresLateEntriesAndRefusesGapsAndNewerFormats() {
         assertThat(CatalogEntry.replay(List.of(ENTRIES.get(0), ENTRIES.get(1), ENTRIES.get(0), ENTRIES.get(1))))
                 .isEqualTo(CatalogEntry.replay(ENTRIES));

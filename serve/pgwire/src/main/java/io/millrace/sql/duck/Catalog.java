@@ -3,10 +3,10 @@ package io.millrace.sql.duck;
 import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.base.SearchPath;
+import io.millrace.kafka.ServedIndex;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.postgres.FormatTemplate;
 import io.millrace.planner.postgres.syntax.Clause;
-import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
@@ -15,6 +15,7 @@ import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.ProjectRelations.Kind;
 import io.millrace.sql.table.ProjectRelations.Relation;
 import io.millrace.sql.table.Scannable;
+import io.millrace.sql.table.UncommittedTables;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.SqlType;
@@ -52,6 +53,7 @@ final class Catalog {
     private List<TableDescriptor> shownTables = List.of();
     private List<Relation> shownOfProject = List.of();
     private long shownRevision;
+    private Map<String, List<ServedIndex>> shownIndexes = Map.of();
     private Set<String> shownSchemas = Set.of();
 
     Catalog(Connection connection) throws SQLException {
@@ -89,11 +91,12 @@ final class Catalog {
     @SuppressWarnings("try") // making a view binds its scan
     synchronized void update(ServedTables tables, ProjectRelations project) throws SQLException {
         long revision = tables.revision();
+        UncommittedTables own = project.uncommitted();
         List<Relation> ofProject = project.list();
         Set<String> schemas = project.schemas();
-        List<TableDescriptor> served =
-                tables.all().stream().map(ServedTable::descriptor).toList();
+        List<TableDescriptor> served = own.descriptors(tables).toList();
         if (revision == shownRevision
+                && own.indexes().equals(shownIndexes)
                 && served.equals(shownTables)
                 && ofProject.equals(shownOfProject)
                 && schemas.equals(shownSchemas)) {
@@ -113,7 +116,9 @@ final class Catalog {
         insert(
                 sql.append("DELETE FROM served_indexes;"),
                 "served_indexes",
-                tables.all().stream().flatMap(this::indexRows).toList());
+                served.stream()
+                        .flatMap(table -> indexRows(table, own.indexesOf(table.name(), tables)))
+                        .toList());
         insert(
                 sql,
                 "served_tables",
@@ -140,6 +145,7 @@ final class Catalog {
         execute("COMMIT");
         shown = now;
         shownRevision = revision;
+        shownIndexes = own.indexes();
         shownTables = served;
         shownSchemas = schemas;
         shownOfProject = ofProject;
@@ -222,10 +228,10 @@ final class Catalog {
                 key.stream().map(column -> names.indexOf(column) + 1).toList());
     }
 
-    private Stream<String> indexRows(ServedTable table) {
-        String name = table.descriptor().name();
-        List<String> columns = map(table.descriptor().columns(), TableColumn::name);
-        return table.indexes().definitions().stream()
+    private Stream<String> indexRows(TableDescriptor table, List<ServedIndex> indexes) {
+        String name = table.name();
+        List<String> columns = map(table.columns(), TableColumn::name);
+        return indexes.stream()
                 .filter(index -> !index.isOfConstraint())
                 .distinct()
                 .map(index -> row(

@@ -189,7 +189,7 @@ public final class DuckDatabase implements AutoCloseable {
             if (opened == null) {
                 opened = open();
             }
-            opened.catalog().update(tables, relations);
+
             opened.catalog().provide(query);
             return idle.isEmpty() ? new DuckConnection(opened.database()) : idle.pop();
         } catch (SQLException e) {

@@ -54,11 +54,9 @@ final class UnservedRelations {
                 }
             }
         }
-        if (listsColumns || all.stream().map(Relation::name).anyMatch(named::contains)) {
-            Set<String> described = database.pinCatalog(project, connection);
-            if (listsColumns) {
-                reportUndescribed(described, tree);
-            }
+        Set<String> described = database.pinCatalog(project, connection);
+        if (listsColumns) {
+            reportUndescribed(described, tree);
         }
     }
 

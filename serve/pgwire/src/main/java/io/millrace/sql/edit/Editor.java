@@ -37,10 +37,10 @@ public record Editor(
         }
     }
 
-    /** Whether the table is editable, and the client has the role to write it. */
-    public boolean mayWrite(String table) {
+    /** Whether the client has the role to write tables. */
+    public boolean mayWrite() {
         User known = user.get();
-        return (known == null || known.role().includes(Role.WRITE)) && isEditable(table);
+        return known == null || known.role().includes(Role.WRITE);
     }
 
     public boolean isEditable(String table) {

@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingWrites {
 
-    static final long MAX_CHARACTERS = 64 << 20;
+    public static final long MAX_CHARACTERS = 64 << 20;
 
     private final Editor editor;
     private final RowLocks locks;
@@ -40,8 +39,8 @@ public final class PendingWrites {
     private final List<RowLocks.Key> locked = new ArrayList<>();
     private final List<AuditEntry> audits = new ArrayList<>();
     private final List<RowLocks.Key> turns = new ArrayList<>();
-    private final List<ProjectEdits.Uncommitted> definitions = new ArrayList<>();
-    private @Nullable String transactionId;
+    private final List<AuditEntry> ddlAudits = new ArrayList<>();
+    private @Nullable DdlTransaction ddl;
     private long characters;
 
     /** How often the session holds each advisory lock beyond its transaction. */
@@ -326,29 +325,41 @@ public final class PendingWrites {
         }
     }
 
-    /** Identifies this transaction in the catalog. */
-    public String transactionId() {
-        if (transactionId == null) {
-            transactionId = UUID.randomUUID().toString();
-        }
-        return transactionId;
+    /** Null until the transaction has run DDL. */
+    public @Nullable DdlTransaction ddl() {
+        return ddl;
     }
 
-    /** @param rollBack undoes the change, and must not throw */
-    public void enlist(ProjectEdits.Uncommitted change, Runnable rollBack) {
-        definitions.add(change);
-        undo.add(() -> {
-            if (definitions.remove(change)) {
-                rollBack.run();
-            }
-        });
+    /** For a statement that changes definitions. A rollback to any earlier position undoes it. */
+    public DdlTransaction beginDdl() {
+        DdlTransaction open = ddl != null ? ddl : editor.project().beginDdl();
+        undo.add(
+                ddl != null
+                        ? open.savepoint()
+                        : () -> {
+                            ddl = null;
+                            open.close();
+                        });
+        ddl = open;
+        return open;
     }
 
-    /** Commits the changes of the catalog alone. */
-    public void commitDefinitions() {
-        if (!definitions.isEmpty()) {
-            definitions.get(0).commit();
-            definitions.clear();
+    /** Has the commit record a statement in the audit log. */
+    public void auditDdl(String tag, String target) {
+        ddlAudits.add(editor.entry(tag, target, null));
+        undo.add(() -> ddlAudits.remove(ddlAudits.size() - 1));
+    }
+
+    public Collection<ProjectEdits.Change> changesOf(String table) {
+        Table written = tables.get(table);
+        return written == null ? List.of() : written.changes().values();
+    }
+
+    /** DDL has taken over the changes of a table. */
+    public void forget(String table) {
+        Table written = tables.remove(table);
+        if (written != null) {
+            undo.add(() -> tables.put(table, written));
         }
     }
 
@@ -363,51 +374,60 @@ public final class PendingWrites {
         while (undo.size() > mark) {
             undo.remove(undo.size() - 1).run();
         }
-        if (mark == 0) {
-            transactionId = null;
-        }
     }
 
     /**
      * Commits, or else rolls back and throws.
      *
      * @param validate see {@link ProjectEdits#commit}
+     * @return its DDL, which the caller closes; null if it has none
      */
-    public void commit(Runnable validate, Runnable checkCanceled, boolean isSynchronous) {
+    public @Nullable DdlTransaction commit(Runnable validate, Runnable checkCanceled, boolean isSynchronous) {
         try {
             List<ProjectEdits.TableChanges> all = tables.values().stream()
                     .filter(table -> !table.changes().isEmpty())
                     .map(table -> new ProjectEdits.TableChanges(
                             table.rules(), table.changes().values()))
                     .toList();
-            if (!all.isEmpty()) {
-                editor.project()
-                        .commit(
-                                all,
-                                () -> {
-                                    validate.run();
-                                    if (!definitions.isEmpty()) {
-                                        definitions.get(0).prepare(all);
-                                    }
-                                },
-                                checkCanceled);
-                tables.values().forEach(table -> table.rules().index().apply(table.owners()));
-                if (!definitions.isEmpty()) {
-                    editor.project().sync();
-                }
+            DdlTransaction definitions = ddl;
+            if (definitions != null) {
+                giveUpTurn();
+                definitions.commit(
+                        all,
+                        (rows, decide) -> {
+                            commitRows(
+                                    rows,
+                                    () -> {
+                                        validate.run();
+                                        decide.run();
+                                    },
+                                    checkCanceled);
+                            ddlAudits.forEach(Audit::record);
+                            editor.project().sync();
+                        },
+                        checkCanceled);
+            } else if (!all.isEmpty()) {
+                commitRows(all, validate, checkCanceled);
             }
-            commitDefinitions();
+            ddl = null;
             undo.clear();
             tables.clear();
             characters = 0;
             unlockFrom(0);
             Audit.recordWrites(audits);
             audits.clear();
-            if (isSynchronous && !all.isEmpty()) {
+            ddlAudits.clear();
+            if (isSynchronous && !all.isEmpty() && definitions == null) {
                 editor.project().sync();
             }
+            return definitions;
         } finally {
             rollBackTo(0);
         }
+    }
+
+    private void commitRows(List<ProjectEdits.TableChanges> rows, Runnable validate, Runnable checkCanceled) {
+        editor.project().commit(rows, validate, checkCanceled);
+        tables.values().forEach(table -> table.rules().index().apply(table.owners()));
     }
 }

@@ -20,22 +20,19 @@ public interface ProjectEdits {
     /**
      * Commits changes to editable tables atomically, and returns when readers see them.
      *
-     * @param validate runs first, while no other commit does
+     * @param validate runs first, while no other commit does. There need be no changes
      */
     void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled);
 
     /** Returns when no power failure takes the commits so far. Concurrent calls share one flush. */
     default void sync() {}
 
-    /** Runs {@code CREATE}, {@code DROP} or {@code ALTER}. The offset of a failure counts code points of the text. */
-    Defined define(String text, DdlClient client);
-
-    default Sequences sequences() {
-        throw new SqlFailure(SqlState.NOT_SUPPORTED, "this server has no sequences");
+    /** Called when a transaction first changes a definition. */
+    default DdlTransaction beginDdl() {
+        throw SqlFailure.readOnly("DDL");
     }
 
-    /** Restarts the sequences that a table owns. */
-    default Uncommitted restartSequences(String table, String transactionId) {
+    default Sequences sequences() {
         throw new SqlFailure(SqlState.NOT_SUPPORTED, "this server has no sequences");
     }
 
@@ -48,7 +45,7 @@ public interface ProjectEdits {
         return false;
     }
 
-    /** Whether clients that have not logged in may call {@link #define}. */
+    /** Whether clients that have not logged in may call {@link DdlTransaction#define}. */
     boolean allowsAnonymousDdl();
 
     /** Whether a query that the binder refuses fails, unless it reads the catalog or its session allows DuckDB's dialect. */
@@ -61,25 +58,7 @@ public interface ProjectEdits {
         return false;
     }
 
-    /** @param uncommitted null if a rollback has nothing to undo */
-    record Defined(
-            String name, List<String> warnings, @Nullable Uncommitted uncommitted) {
-        public Defined(String name, List<String> warnings) {
-            this(name, warnings, null);
-        }
-    }
-
-    /** A statement's change of the catalog. A crash before {@link #commit} undoes it. */
-    interface Uncommitted {
-        /** Undoes it, and the transaction's later statements. */
-        void rollBack();
-
-        /** Has the transaction's DDL commit if and only if these rows do. Call it as the last validation of their commit. */
-        void prepare(List<TableChanges> rows);
-
-        /** Commits all DDL of the transaction. Its rows must be {@linkplain ProjectEdits#sync durable}. */
-        void commit();
-    }
+    record Defined(String name, List<String> warnings) {}
 
     /** The session that has sent DDL. */
     interface DdlClient {
@@ -106,14 +85,17 @@ public interface ProjectEdits {
         /** Called before a table gets a new name, and with it another topic. */
         void copyRights(String fromTopic, String toTopic);
 
-        /** Fails unless the session has locked a table, and has no writes to it that are not committed. */
-        void requireExclusive(String table);
+        /** Locks a table against the writes of other transactions, unless one has written it. Returns whether it has the lock. */
+        boolean tryLock(String table);
 
-        /** Identifies the open transaction among those of all sessions. */
-        String transactionId();
+        /** Waits for that lock. */
+        void lock(String table);
 
-        /** Whether the client has sent {@code BEGIN}. */
-        boolean isInTransactionBlock();
+        /** What the transaction has written to a table. */
+        Collection<Change> writesTo(String table);
+
+        /** The statement has converted or dropped those rows. */
+        void forgetWrites(String table);
 
         /** For the defaults of added columns. */
         RowExpression.Environment environment();

@@ -12,9 +12,9 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code CREATE}, {@code DROP} or {@code ALTER} of a definition. It is in the project's dialect, so the project gets the client's
- * text and not its tokens. A change takes effect at once, and is undone by a rollback or a crash. What deletes or
- * replaces a file needs autocommit.
+ * text and not its tokens. A change takes effect when its transaction commits. {@code RENAME TO} needs autocommit.
  */
 final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
 
@@ -47,11 +46,11 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
             "policy");
 
     private final Session session;
-    private final List<Token> statement;
+
     private final Writes writes;
     private final Editor editor;
     private final Token verb;
-    private final boolean isReversible;
+    private final boolean renames;
     private final String tag;
     private final String text;
 
@@ -60,14 +59,12 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
         this.writes = writes;
         this.editor = writes.editor();
         this.verb = statement.get(0);
-        this.statement = statement;
+
         int size = statement.size();
-        boolean renames = size > 3
+        this.renames = size > 3
                 && statement.get(size - 3).is("rename")
                 && statement.get(size - 2).is("to");
-        this.isReversible = verb.is("drop")
-                ? statement.get(1).is("index")
-                : !renames && !new Tokens(statement).take("create", "or");
+
         this.tag = (verb.text() + " " + kind(statement)).strip().toUpperCase(Locale.ROOT);
         this.text = text;
     }
@@ -95,26 +92,23 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
     public Rows run(List<@Nullable Object> arguments) {
         editor.requireDdl(tag);
         session.requireWritable(tag);
-        if (!isReversible) {
-            session.requireAutocommit(verb.is("create") ? tag.replace("CREATE", "CREATE OR REPLACE") : tag);
-            writes.keepDefinitions();
+        if (renames) {
+            session.requireAutocommit(tag + " ... RENAME TO");
         }
         writes.pending().giveUpTurn();
-        alteredTable().filter(editor::isEditable).ifPresent(table -> writes.lockTable(tag, table, true));
+
         ProjectEdits.Defined defined;
         try {
-            defined = editor.project().define(text, this);
+            defined = writes.pending().beginDdl().define(text, this);
         } catch (SqlFailure e) {
             throw e.offset() < 0
                     ? e
                     : new SqlFailure(e.state(), String.valueOf(e.getMessage()), e.hint(), verb.offset() + e.offset());
         }
         defined.warnings().forEach(session::warn);
-        editor.audit(tag, defined.name(), null);
-        if (defined.uncommitted() != null) {
-            writes.enlist(
-                    defined.uncommitted(),
-                    () -> editor.audit(tag.replace("CREATE", "DROP"), defined.name(), "rollback"));
+        writes.pending().auditDdl(tag, defined.name());
+        if (renames) {
+            writes.commit();
         }
         return Rows.done(tag);
     }
@@ -161,39 +155,24 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
                 .collect(Collectors.toSet());
     }
 
-    /** It is locked before the project is, since the transaction that has it may send DDL too. */
-    private Optional<String> alteredTable() {
-        Tokens tokens = new Tokens(statement);
-        if (tokens.take("create", "unique")) {
-            tokens.until(Set.of("on"));
-            tokens.take("on");
-        } else if (!isReversible || !tokens.take("alter", "table")) {
-            return Optional.empty();
-        }
-        tokens.take("if", "exists");
-        tokens.take("only");
-        return session.names().resolve(tokens.path());
+    @Override
+    public boolean tryLock(String table) {
+        return writes.pending().lockTable(table, null);
     }
 
     @Override
-    public void requireExclusive(String table) {
-        if (writes.pending().hasChanged(table)) {
-            throw new SqlFailure(
-                    SqlState.NOT_SUPPORTED,
-                    "cannot alter \"" + table + "\" in the transaction that has written its rows",
-                    "Commit them first.");
-        }
-        writes.lockTable(tag, table, false);
+    public void lock(String table) {
+        var unused = writes.pending().lockTable(table, writes.waiting());
     }
 
     @Override
-    public String transactionId() {
-        return writes.pending().transactionId();
+    public Collection<ProjectEdits.Change> writesTo(String table) {
+        return writes.pending().changesOf(table);
     }
 
     @Override
-    public boolean isInTransactionBlock() {
-        return session.transaction().isOpen();
+    public void forgetWrites(String table) {
+        writes.pending().forget(table);
     }
 
     @Override

@@ -34,7 +34,7 @@ final class SchemaNames {
     }
 
     Set<String> schemas() {
-        return session.database().relations().schemas();
+        return session.newestRelations().schemas();
     }
 
     /** The project's name for a table or view as it is written; empty if it is not one of the project. */
@@ -44,7 +44,7 @@ final class SchemaNames {
                         schemas(),
                         name -> session.tables().descriptors().anyMatch(table -> table.name()
                                         .equalsIgnoreCase(name))
-                                || session.database().relations().list().stream()
+                                || session.newestRelations().list().stream()
                                         .anyMatch(relation -> relation.name().equalsIgnoreCase(name)));
     }
 

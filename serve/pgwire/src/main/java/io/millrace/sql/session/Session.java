@@ -7,6 +7,7 @@ import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
 import io.millrace.sql.duck.SessionCalls;
+import io.millrace.sql.edit.DdlTransaction;
 import io.millrace.sql.edit.Editor;
 import io.millrace.sql.edit.RowLocks;
 import io.millrace.sql.edit.WriteSyntax;
@@ -18,6 +19,7 @@ import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.table.TableRights;
+import io.millrace.sql.table.UncommittedTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
@@ -113,7 +115,7 @@ public final class Session implements AutoCloseable {
             Settings settings,
             int processId,
             Cancellation cancellation) {
-        this.tables = new SqlTables(tables, rights);
+        this.tables = new SqlTables(tables, rights, this::uncommittedTables);
         this.rights = rights;
         this.database = database;
         this.processId = processId;
@@ -196,7 +198,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /** Fails unless a change that nothing can undo may take effect at once. */
+    /** Fails unless a change that nothing can undo may take effect at once. It commits the DDL that precedes it in its message. */
     void requireAutocommit(String action) {
         requireWritable(action);
         if (transaction.isOpen() || mayRollBack || hasWritten()) {
@@ -204,6 +206,9 @@ public final class Session implements AutoCloseable {
                     SqlState.NOT_SUPPORTED,
                     action + " is not supported inside a transaction block",
                     "It cannot be rolled back. Send it by itself, with autocommit on.");
+        }
+        if (writes != null) {
+            writes.commit();
         }
     }
 
@@ -234,9 +239,6 @@ public final class Session implements AutoCloseable {
         relations = null;
         mayRollBack = false;
         transaction.setImplicitBlock(false);
-        if (writes != null) {
-            writes.endMessage();
-        }
     }
 
     /** @param declared the types of parameters, as far as the client has named them */
@@ -282,6 +284,7 @@ public final class Session implements AutoCloseable {
 
     Prepared query(List<Token> written, List<@Nullable SqlType> declared) {
         List<Token> statement = names.inStatement(written);
+        awaitDefinitions(statement);
         Tokens tokens = new Tokens(statement);
         String verb = tokens.peek().text().toUpperCase(Locale.ROOT);
         Editor editor = writes == null ? null : writes.editor();
@@ -365,9 +368,26 @@ public final class Session implements AutoCloseable {
     /** The version of the catalog with which the present statement is both planned and run. */
     ProjectRelations relations() {
         if (relations == null) {
-            relations = database.relations().pinned();
+            relations = newestRelations().pinned();
         }
         return relations;
+    }
+
+    /** The newest catalog, with the transaction's own DDL. */
+    ProjectRelations newestRelations() {
+        DdlTransaction ddl = writes == null ? null : writes.pending().ddl();
+        return ddl == null ? database.relations() : ddl.relations();
+    }
+
+    UncommittedTables uncommittedTables() {
+        return newestRelations().uncommitted();
+    }
+
+    /** Waits for a transaction that is putting its DDL on the tables of a statement into effect. */
+    private void awaitDefinitions(List<Token> statement) {
+        if (tables.awaitShown(statement)) {
+            relations = null;
+        }
     }
 
     /** Chooses what a query reads. Called once each time that it runs. */
@@ -413,6 +433,7 @@ public final class Session implements AutoCloseable {
 
     /** What the plans of a query depend on. A transaction whose tables are no longer the present ones has plans of its own. */
     PlanCache.Scope planScope(List<Token> query) {
+        awaitDefinitions(query);
         long revision = tables.revision();
         if (transaction.keepsMoment()) {
             var unused = hold(() -> withInputs(query));
@@ -429,7 +450,9 @@ public final class Session implements AutoCloseable {
 
     /** Null if views may read what is committed now. */
     private ProjectRelations.@Nullable TransactionRows transactionRows(Map<String, TableMoment> moments) {
-        return !transaction.keepsMoment() && !hasWritten()
+        return !transaction.keepsMoment()
+                        && !hasWritten()
+                        && uncommittedTables().own().isEmpty()
                 ? null
                 : new ProjectRelations.TransactionRows(transaction.keepsMoment(), topic -> moments.values().stream()
                         .filter(table -> table.descriptor().topic().equals(topic))
@@ -486,7 +509,7 @@ public final class Session implements AutoCloseable {
     }
 
     private boolean mayWrite(String table) {
-        return writes != null && writes.editor().mayWrite(table);
+        return writes != null && writes.editor().mayWrite() && writes.isEditable(table);
     }
 
     /** The warnings of the queries that have run since the last call. */

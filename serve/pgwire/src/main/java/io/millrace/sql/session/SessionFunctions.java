@@ -76,7 +76,7 @@ final class SessionFunctions implements RowExpression.Environment, SessionCaller
     }
 
     private Sequences sequences() {
-        return session.writes("a function of sequences").editor().project().sequences();
+        return session.writes("a function of sequences").sequences();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.millrace.sql.session;
 
 import io.millrace.serve.table.TableDescriptor;
-import io.millrace.sql.edit.Editor;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
@@ -98,11 +97,7 @@ final class TableCommands {
                         .run(List.of())
                         .close();
                 if (restarts) {
-                    writes.enlist(
-                            writes.editor()
-                                    .project()
-                                    .restartSequences(table, writes.pending().transactionId()),
-                            () -> {});
+                    writes.pending().beginDdl().restartSequences(table);
                 }
                 for (String other : cascades ? referencing(table) : List.<String>of()) {
                     if (!tables.contains(other)) {
@@ -115,17 +110,12 @@ final class TableCommands {
     }
 
     private List<String> referencing(String table) {
-        Editor editor = writes.editor();
+
         return session.tables()
                 .descriptors()
                 .map(TableDescriptor::name)
-                .filter(name -> editor.isEditable(name)
-                        && editor.project()
-                                .table(name)
-                                .rules()
-                                .constraints()
-                                .referenced()
-                                .contains(table))
+                .filter(name -> writes.isEditable(name)
+                        && writes.table(name).rules().constraints().referenced().contains(table))
                 .toList();
     }
 }

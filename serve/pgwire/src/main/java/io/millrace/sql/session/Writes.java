@@ -4,10 +4,12 @@ import io.millrace.access.Role;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.edit.DdlTransaction;
 import io.millrace.sql.edit.Editor;
 import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.RowLocks;
+import io.millrace.sql.edit.Sequences;
 import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.edit.TableView;
 import io.millrace.sql.edit.WriteSet;
@@ -39,7 +41,6 @@ final class Writes {
     private final Map<String, TableMoment> read = new HashMap<>();
 
     private final Map<Shape, List<SqlType>> parameterTypes = new HashMap<>();
-    private boolean keepsDefinitions;
 
     /** What the types of a write's parameters depend on, if it reads no other table. */
     private record Shape(TableDescriptor table, List<Token> tokens, List<@Nullable SqlType> declared) {}
@@ -61,9 +62,29 @@ final class Writes {
     /** A table that the client may write. */
     ProjectEdits.EditableTable table(String verb, String name) {
         editor.require(Role.WRITE, verb, name);
-        ProjectEdits.EditableTable table = editor.project().table(name);
+        ProjectEdits.EditableTable table = table(name);
         session.rights().require(table.descriptor()); // row counts and key conflicts tell what a table holds
         return table;
+    }
+
+    /** An editable table as the transaction has defined it. */
+    ProjectEdits.EditableTable table(String name) {
+        DdlTransaction ddl = pending.ddl();
+        return ddl == null ? editor.project().table(name) : ddl.table(name);
+    }
+
+    boolean isEditable(String name) {
+        try {
+            var unused = table(name);
+            return true;
+        } catch (SqlFailure notEditable) {
+            return false;
+        }
+    }
+
+    Sequences sequences() {
+        DdlTransaction ddl = pending.ddl();
+        return ddl == null ? editor.project().sequences() : ddl.sequences();
     }
 
     /** Remembers them, since many drivers prepare a statement again for each execution. */
@@ -160,45 +181,34 @@ final class Writes {
 
     /** A serializable transaction commits its writes only if no editable table that it has read has changed. */
     void noteSerializableRead(TableMoment table) {
-        read.put(table.descriptor().name(), table);
-    }
-
-    /**
-     * A definition is about to be dropped or replaced, which nothing undoes. What the same message creates then stays too, since it may be what
-     * takes its place.
-     */
-    void keepDefinitions() {
-        commit();
-        keepsDefinitions = true;
-    }
-
-    /** Has a change that took effect at once end with the transaction. */
-    void enlist(ProjectEdits.Uncommitted change, Runnable afterRollback) {
-        pending.enlist(change, () -> {
-            try {
-                change.rollBack();
-                afterRollback.run();
-            } catch (RuntimeException e) {
-                session.warn("The rollback has not yet undone a change of a definition or sequence: " + e.getMessage());
-            }
-        });
-        if (keepsDefinitions && !session.transaction().isOpen()) {
-            pending.commitDefinitions();
+        if (!session.uncommittedTables().hidden().contains(table.descriptor().name())) {
+            read.put(table.descriptor().name(), table);
         }
     }
 
-    void endMessage() {
-        keepsDefinitions = false;
-    }
-
     void commit() {
-        try {
-            pending.commit(
-                    () -> read.forEach(this::requireUnchanged),
-                    session::checkCanceled,
-                    session.settings().commitsSynchronously());
+        try (DdlTransaction ddl = pending.commit(
+                () -> read.forEach(this::requireUnchanged),
+                session::checkCanceled,
+                session.settings().commitsSynchronously())) {
+            if (ddl != null) {
+                awaitReadable(ddl);
+            }
         } finally {
             read.clear();
+        }
+    }
+
+    /** Clients take an error of {@code COMMIT} for a rollback, so that only warns of a pipeline which does not run. */
+    private void awaitReadable(DdlTransaction committed) {
+        try {
+            committed.awaitReadable().forEach(session::warn);
+        } catch (SqlFailure e) {
+            if (!session.transaction().isOpen()) {
+                throw e;
+            }
+            session.warn(("The transaction is committed: " + e.getMessage() + ". " + Objects.toString(e.hint(), ""))
+                    .strip());
         }
     }
 

@@ -92,6 +92,11 @@ public interface ProjectRelations {
 
     List<Relation> list();
 
+    /** What the reading transaction has changed about the served tables. */
+    default UncommittedTables uncommitted() {
+        return UncommittedTables.NONE;
+    }
+
     /** Those besides {@code public}. */
     default Set<String> schemas() {
         return Set.of();

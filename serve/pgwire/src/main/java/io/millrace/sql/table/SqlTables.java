@@ -26,9 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class SqlTables {
     private final ServedTables served;
     private final TableRights rights;
+    private final Supplier<UncommittedTables> uncommitted;
     private final Map<String, SqlTable> known = new HashMap<>();
 
-    public SqlTables(ServedTables served, TableRights rights) {
+    public SqlTables(ServedTables served, TableRights rights, Supplier<UncommittedTables> uncommitted) {
+        this.uncommitted = uncommitted;
         this.rights = rights;
         this.served = served;
     }
@@ -44,6 +46,12 @@ public final class SqlTables {
             return null;
         }
         Token name = tokens.next();
+        if (uncommitted.get().hidden().stream().anyMatch(name.text()::equalsIgnoreCase)) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "cannot subscribe to \"" + name.text() + "\" in the transaction that has changed its definition",
+                    "Commit that first.");
+        }
         known.values().removeIf(table -> table.served().hasEnded());
         return served.find(name.text())
                 .or(() -> named(List.of(name)).stream().findFirst())
@@ -72,7 +80,11 @@ public final class SqlTables {
      * The moments of the tables that a statement names, once they are loaded.
      */
     public ReadPoint read(List<Token> statement, boolean includeAcknowledged) {
-        return available(() -> served.read(loaded(statement), includeAcknowledged));
+        return uncommitted
+                .get()
+                .over(
+                        available(() -> served.read(loaded(statement), includeAcknowledged)),
+                        name -> isNamed(name, statement));
     }
 
     /** The point of a transaction that begins with this statement. */
@@ -81,11 +93,16 @@ public final class SqlTables {
     }
 
     public ReadPoint read(HeldPoint point, List<Token> statement) {
-        return available(() -> served.read(point, named(statement)));
+        return uncommitted.get().over(available(() -> served.read(point, named(statement))), name -> true);
+    }
+
+    /** See {@link ServedTables#awaitShown}. */
+    public boolean awaitShown(List<Token> statement) {
+        return served.awaitShown(name -> isNamed(name, statement));
     }
 
     private List<ServedTable> loaded(List<Token> statement) {
-        served.awaitShown(name -> isNamed(name, statement));
+        var unused = awaitShown(statement);
         boolean asksForEpoch = statement.stream().anyMatch(token -> token.is("millrace_epoch"));
         SqlTable.awaitLoaded(asksForEpoch ? served.all() : named(statement));
         // A table may have been replaced during the wait.
@@ -103,11 +120,14 @@ public final class SqlTables {
     /** All tables as they are now, once those that a statement names are loaded. It serves to describe the statement. */
     public Map<String, TableMoment> present(List<Token> statement) {
         SqlTable.awaitLoaded(named(statement));
-        return served.moment(served.all());
+        return uncommitted.get().over(served.moment(served.all()));
     }
 
     public Optional<TableMoment> present(String name) {
-        return served.find(name).map(ServedTable::moment);
+        UncommittedTables own = uncommitted.get();
+        return own.hidden().contains(name)
+                ? Optional.ofNullable(own.own().get(name)).map(UncommittedTables.Table::present)
+                : served.find(name).map(ServedTable::moment);
     }
 
     /** See {@link ServedTables#revision}. */
@@ -119,12 +139,13 @@ public final class SqlTables {
     public Map<String, TableMoment> withOthers(ReadPoint point) {
         Map<String, TableMoment> all = served.moment(served.all());
         all.putAll(point.moments());
-        return all;
+        return uncommitted.get().over(all);
     }
 
     private List<ServedTable> named(List<Token> statement) {
         List<ServedTable> tables = served.all();
         tables.removeIf(table -> !isNamed(table.descriptor().name(), statement));
+        tables.removeIf(uncommitted.get()::hides);
         return tables;
     }
 
@@ -138,7 +159,7 @@ public final class SqlTables {
     }
 
     public Stream<TableDescriptor> descriptors() {
-        return served.all().stream().map(ServedTable::descriptor);
+        return uncommitted.get().descriptors(served);
     }
 
     public ClientTypes clientTypes() {

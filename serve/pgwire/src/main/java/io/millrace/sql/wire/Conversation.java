@@ -95,19 +95,26 @@ final class Conversation implements AutoCloseable {
             case 'E' -> execute(message.string(), message.int32());
             case 'C' -> release(message.int8() == 'S', message.string());
             case 'H' -> wire.flush();
-            case 'S' -> session.transaction().endImplicit();
+            case 'S' -> {
+                session.transaction().endImplicit();
+                sendWarnings();
+            }
             case 'd', 'c', 'f' -> {} // what is left of a COPY FROM that has failed
             default ->
                 throw new SqlFailure(SqlState.PROTOCOL, "messages of type '" + message.type() + "' are not supported");
         }
     }
 
-    private void fail(SqlFailure failure) throws IOException {
-        isSkipping = true;
-        session.transaction().fail();
+    private void sendWarnings() throws IOException {
         for (String warning : session.takeWarnings()) {
             wire.warning(warning);
         }
+    }
+
+    private void fail(SqlFailure failure) throws IOException {
+        isSkipping = true;
+        session.transaction().fail();
+        sendWarnings();
         wire.error("ERROR", session.reported(failure));
         wire.flush();
     }

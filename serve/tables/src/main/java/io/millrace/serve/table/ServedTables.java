@@ -1,5 +1,7 @@
 package io.millrace.serve.table;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedIndex;
@@ -9,12 +11,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +35,7 @@ public final class ServedTables {
 
     private final ConcurrentSkipListMap<String, ServedTable> tables = new ConcurrentSkipListMap<>();
     private final Map<String, CompletableFuture<Void>> withheld = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Void>> delayed = new ConcurrentHashMap<>();
     private final TableTopics topics;
     private final Object publication = new Object();
     private final AtomicLong revision = new AtomicLong();
@@ -74,11 +79,45 @@ public final class ServedTables {
         Optional.ofNullable(withheld.remove(name)).ifPresent(shown -> shown.complete(null));
     }
 
-    /** Waits a while for those of some tables that are withheld. */
-    public void awaitShown(Predicate<String> isWanted) {
-        withheld.forEach((name, shown) -> {
-            var unused = isWanted.test(name) && ServedTable.await(shown, CURRENT_TIMEOUT);
-        });
+    /** Has {@link #awaitShown} wait for some tables. Returns what ends that. */
+    public Runnable delayReads(Set<String> names) {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        names.forEach(name -> delayed.put(name, end));
+        return () -> {
+            names.forEach(name -> delayed.remove(name, end));
+            end.complete(null);
+        };
+    }
+
+    /** Waits a while for those of some tables that are withheld or delayed. Returns whether there were any. */
+    public boolean awaitShown(Predicate<String> isWanted) {
+        if (withheld.isEmpty() && delayed.isEmpty()) {
+            return false;
+        }
+        CompletableFuture<?>[] ends = Stream.concat(withheld.entrySet().stream(), delayed.entrySet().stream())
+                .filter(each -> isWanted.test(each.getKey()))
+                .map(Map.Entry::getValue)
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = ServedTable.await(CompletableFuture.allOf(ends), CURRENT_TIMEOUT);
+        return ends.length > 0;
+    }
+
+    /**
+     * A table on the heap that is not served, and follows no topic.
+     *
+     * @param rows the JSON of each, by that of its key
+     */
+    public TableMoment detached(TableDescriptor descriptor, Map<String, byte[]> rows) {
+        ServedTable table =
+                new ServedTable(descriptor, new Object(), topics, new DiskPause(), failed -> {}, this::types);
+        table.indexes().declare(List.of(), TableIndexes.Compiler.COLUMNS);
+        AtomicLong offset = new AtomicLong();
+        ServedTable.commit(
+                List.of(table),
+                () -> rows.forEach((key, row) ->
+                        table.apply(new TableRecord(key.getBytes(UTF_8), row, 0, 0, offset.getAndIncrement()))));
+        table.settled();
+        return table.moment();
     }
 
     private void requireShown(ServedTable table) {
