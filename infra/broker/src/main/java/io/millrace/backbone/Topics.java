@@ -41,6 +41,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
@@ -245,7 +246,9 @@ public final class Topics implements AutoCloseable {
     }
 
     private BrokerException explain(String action, String name, Throwable cause) {
-        if (cause instanceof UnknownTopicOrPartitionException || cause instanceof InvalidTopicException) {
+        if (cause instanceof UnknownTopicOrPartitionException
+                || cause instanceof InvalidTopicException
+                || cause instanceof UnknownTopicIdException) {
             Collection<String> existing = list();
             String known = existing.isEmpty() ? " The broker has no topics yet." : "";
             return new BrokerException(

@@ -34,6 +34,7 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -217,7 +218,7 @@ public final class TopicAdmin {
         }
         try {
             await(admin.deleteTopics(present).all());
-        } catch (UnknownTopicOrPartitionException e) {
+        } catch (UnknownTopicOrPartitionException | UnknownTopicIdException e) {
             // Another client was faster.
         }
         awaitMetadata(names -> Collections.disjoint(names, present));

@@ -55,7 +55,7 @@ final class Leadership implements AutoCloseable {
             joined.awaitVacancy(layout.hasState());
             terminal.say("This process takes over.");
         }
-        joined.takeLead();
+        joined.takeLead(backup.hasStateStore()); // only the leader may fetch the state
     }
 
     private @Nullable Election open(String broker, ProjectLayout layout) {

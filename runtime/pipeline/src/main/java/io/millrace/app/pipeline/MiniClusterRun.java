@@ -9,6 +9,7 @@ import io.millrace.flink.FlinkRun;
 import io.millrace.flink.InputCommit;
 import io.millrace.flink.JobGauges;
 import io.millrace.flink.OperatorRecords;
+import io.millrace.kafka.ProcessLead;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
@@ -68,6 +69,8 @@ final class MiniClusterRun implements RunningPipeline {
         configuration.putIfAbsent("execution.checkpointing.interval", CHECKPOINT_INTERVAL);
         this.letters = new FlinkLetters(deadLetters);
         try {
+            // Flink's producers have no gate. A job that is fenced fails, and only this starts it again.
+            ProcessLead.currentGate().confirm(Duration.ofSeconds(10));
             this.run = FlinkRun.start(FlinkPlan.of(script, name, letters, parallelism), configuration, userClasses);
         } catch (RuntimeException e) {
             letters.close();

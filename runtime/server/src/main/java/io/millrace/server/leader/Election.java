@@ -100,10 +100,15 @@ public final class Election implements AutoCloseable {
         }
     }
 
-    /** Ends the term of any other process at once. Kafka clients that are created from now on write only while this one leads. */
+    /** Ends the term of any other process, and waits for the broker if it is down. Kafka clients that are created from now on write only while this one leads. */
     public void takeLead() throws InterruptedException {
+        takeLead(true);
+    }
+
+    /** @param waitsForBroker false to return during an outage; writers then wait instead */
+    public void takeLead(boolean waitsForBroker) throws InterruptedException {
         try {
-            Lead taken = Lead.take(terms);
+            Lead taken = begin(waitsForBroker);
             lead = taken;
             new ProcessLead(projectId, taken).register();
         } catch (AuthorizationException | UnsupportedVersionException e) {
@@ -115,6 +120,20 @@ public final class Election implements AutoCloseable {
             throw failed("take the lead", e);
         }
         join(Member.Role.LEADER);
+    }
+
+    private Lead begin(boolean waitsForBroker) throws InterruptedException {
+        while (true) {
+            try {
+                return Lead.take(terms);
+            } catch (RetriableException e) {
+                LOG.warn("Waiting for Kafka at {} to take the lead: {}", clients.bootstrapServers(), e.getMessage());
+                if (!waitsForBroker) {
+                    return Lead.takeLater(terms);
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        }
     }
 
     public LeaderGate gate() {

@@ -7,10 +7,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * This process's term. One thread compares it with the broker's, periodically and on demand, so concurrent writers share a request. Only another
@@ -31,7 +34,7 @@ final class Lead implements LeaderGate, AutoCloseable {
     private volatile @Nullable KafkaException failure;
     private boolean isRequested;
 
-    private Lead(Terms terms, Term term, long begunNanos) {
+    private Lead(Terms terms, @Nullable Term term, long begunNanos) {
         this.terms = terms;
         this.confirmedNanos = begunNanos;
         this.thread = Threads.daemon("leader-term", liveness.vital(() -> watch(term)));
@@ -46,7 +49,14 @@ final class Lead implements LeaderGate, AutoCloseable {
         return lead;
     }
 
-    private void watch(Term first) {
+    /** Takes the lead in the background, as soon as the broker answers. Nothing is confirmed until then. */
+    static Lead takeLater(Terms terms) {
+        Lead lead = new Lead(terms, null, System.nanoTime() - LEASE.toNanos());
+        lead.thread.start();
+        return lead;
+    }
+
+    private void watch(@Nullable Term first) {
         Term term = first;
         try {
             while (!isLost && !isClosed) {
@@ -54,13 +64,21 @@ final class Lead implements LeaderGate, AutoCloseable {
                 long sentNanos = System.nanoTime();
                 try {
                     Optional<Term> current = terms.current();
-                    if (current.isPresent()) {
+                    if (term != null && current.isPresent()) {
                         publish(current.get().equals(term), sentNanos);
                     } else {
                         // Kafka forgets an idle id after a week. A successor would have renewed it like this.
                         term = terms.begin();
                     }
                 } catch (KafkaException e) {
+                    if (term == null
+                            && (e instanceof AuthorizationException || e instanceof UnsupportedVersionException)) {
+                        LoggerFactory.getLogger(Lead.class)
+                                .warn(
+                                        "This process will not notice if another machine takes over, so run only one: {}",
+                                        e.getMessage());
+                        close();
+                    }
                     failure = e;
                     TimeUnit.NANOSECONDS.sleep(INTERVAL_NANOS);
                 }

@@ -9,6 +9,7 @@ import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.LeaderGate;
+import io.millrace.kafka.ProcessLead;
 import io.millrace.kafka.ProduceClient;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.testkit.Await;
@@ -18,7 +19,10 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.ProducerFencedException;
@@ -147,6 +151,53 @@ class ElectionTest {
             denied.awaitVacancy(true);
             denied.takeLead();
             assertThat(denied.gate()).isSameAs(LeaderGate.OPEN);
+        }
+    }
+
+    @Test
+    void aPausedDeletionSparesTheTopicOfTheSuccessor() throws Exception {
+        try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+                Topics successor = Topics.of(broker)) {
+            successor.create(TopicSpec.of("rows"));
+            AtomicBoolean pauses = new AtomicBoolean(true);
+            ProcessLead paused = new ProcessLead("shop", (maxAge, timeout) -> {
+                if (pauses.getAndSet(false)) {
+                    successor.delete("rows");
+                    successor.create(TopicSpec.of("rows"));
+                }
+            });
+            paused.register();
+            try (Topics former = Topics.of(broker)) {
+                assertThatThrownBy(() -> former.delete("rows")).hasMessageContaining("does not exist");
+                assertThat(successor.list()).contains("rows");
+                former.delete("rows");
+                assertThatThrownBy(() -> former.delete("rows")).hasMessageContaining("does not exist");
+            } finally {
+                paused.unregister();
+            }
+        }
+    }
+
+    @Test
+    void aLeadThatIsTakenLaterConfirmsNothingBefore() {
+        AtomicReference<Term> known = new AtomicReference<>();
+        Terms terms = new Terms() {
+            @Override
+            public Term begin() {
+                return known.updateAndGet(last -> new Term(1, last.epoch() + 1));
+            }
+
+            @Override
+            public Optional<Term> current() {
+                return Optional.of(Optional.ofNullable(known.get()).orElseThrow(TimeoutException::new));
+            }
+        };
+        try (Lead lead = Lead.takeLater(terms)) {
+            assertThatThrownBy(() -> lead.confirm(LeaderGate.LEASE, Duration.ofMillis(50)))
+                    .isInstanceOf(TimeoutException.class);
+            known.set(new Term(1, 7));
+            lead.confirm(Await.LIMIT);
+            assertThat(known.get().epoch()).isEqualTo(8);
         }
     }
 }
