@@ -52,6 +52,8 @@ class ReplicaTest {
         SELECT * FROM prices ORDER BY id
         SELECT * FROM unfinished JOIN prices USING (id) ORDER BY id
         SELECT * FROM report.open ORDER BY n
+            SELECT * FROM tagged JOIN unfinished USING (id) ORDER BY id
+            SELECT * FROM counted ORDER BY n
         SET search_path = report, public
         SELECT n, rank() OVER (ORDER BY label) FROM open ORDER BY n
         EXPLAIN SELECT id FROM orders WHERE twice(cents) = 200
@@ -78,6 +80,12 @@ class ReplicaTest {
         Files.writeString(
                 folder.resolve("millrace.yaml"), "dialect: postgres\nstrict-dialect: true\nclient-types: postgres\n");
         Files.writeString(folder.resolve("shop.sql"), SHOP);
+        Files.writeString(folder.resolve("flink.sql"), """
+            SET 'table.sql-dialect' = 'default';
+            CREATE FUNCTION tag(n INT) RETURNS STRING RETURN 'n' || CAST(n AS STRING);
+            CREATE VIEW tagged AS SELECT id, tag(cents) AS `Tag`, IF(items <> 0, 'some', 'none') AS filled FROM orders;
+            CREATE VIEW counted AS SELECT filled, COUNT(*) AS n, MAX(b.cents) AS cents FROM tagged, billed b GROUP BY filled;
+            """);
         try (RunningFolder up = new RunningFolder(folder, 3, "--allow-ddl");
                 Connection leader = PortScript.connect("jdbc:" + up.place().sql(), "extended");
                 RunningReplica serve = new RunningReplica(elsewhere, up.place().broker());
@@ -90,6 +98,7 @@ class ReplicaTest {
             awaitAnswer(replica, "TABLE booked", "300");
             assertThat(answer(replica, "TABLE report.open")).contains("a\tplaced");
 
+            assertThat(answer(replica, "TABLE counted")).contains("[some] [2] [600]");
             compare(leader, replica, READS.lines());
             compare(
                     leader,

@@ -16,7 +16,9 @@ import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.planner.text.StatementNames.Name;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -114,6 +116,7 @@ public final class ProjectDefinitions implements ReadDefinitions {
         Map<String, String> functions = new TreeMap<>();
         Set<String> otherFunctions = new TreeSet<>();
         Map<Name, Boolean> known = new HashMap<>();
+        Map<String, List<String>> engineViews = new TreeMap<>();
         for (Definition each : definitions.all()) {
             if (TypeStatements.covers(each.create()) && !hasVariable(each)) {
                 typeTexts.putIfAbsent(
@@ -128,9 +131,32 @@ public final class ProjectDefinitions implements ReadDefinitions {
                         .put(name.text(), definition.create().words());
             } else if (isFunction) {
                 otherFunctions.add(name.text());
+            } else if (definition.create().kind() == StatementKind.CREATE_VIEW) {
+                List<String> statements = new ArrayList<>();
+                if (addWithUses(definition, new HashSet<>(), statements)) {
+                    engineViews.put(name.text(), statements);
+                }
             }
         });
-        return new PortableDefinitions(typeTexts, views, functions, otherFunctions);
+        return new PortableDefinitions(typeTexts, views, functions, otherFunctions, engineViews);
+    }
+
+    /** Adds a view or function after those that it uses. False if it needs more than served tables and plain SQL. */
+    private boolean addWithUses(Definition definition, Set<Name> seen, List<String> statements) {
+        SqlStatement create = definition.create();
+        Name name = definition.place().name();
+        if (definition.isServed() || definition.isEditable() || TypeStatements.covers(create) || !seen.add(name)) {
+            return true;
+        }
+        return PortableDefinitions.isPlainSql(create)
+                && definition.statements().size() == 1
+                && definitions.isUnambiguous(name)
+                && !hasVariable(definition)
+                && !create.file().text().contains("/*+")
+                && StatementNames.used(create).stream()
+                        .flatMap(use -> definitions.resolve(use).stream())
+                        .allMatch(used -> addWithUses(used, seen, statements))
+                && statements.add(PortableDefinitions.textOf(create));
     }
 
     /** For expandable definitions, which form no cycle. */

@@ -9,6 +9,7 @@ import io.millrace.planner.text.SqlFile;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class PortableDefinitionsTest {
@@ -56,7 +57,8 @@ class PortableDefinitionsTest {
                                 "CREATE FUNCTION snake() RETURNS int LANGUAGE python AS $$ return 1 $$",
                                 "jar",
                                 "CREATE FUNCTION jar AS 'a.B' USING JAR 'b.jar'"),
-                        Set.of())
+                        Set.of(),
+                        Map.of())
                 .parse();
         assertThat(parsed.types().byName()).isEmpty();
         assertThat(List.of("reference", "broken"))
@@ -72,5 +74,21 @@ class PortableDefinitionsTest {
                                 of(common + "CREATE TYPE e AS ENUM ('b', 'a');")))
                         .types())
                 .containsOnlyKeys("same");
+    }
+
+    @Test
+    void theEngineGetsOnlyPlainSql() {
+        Predicate<String> isAccepted =
+                sql -> new PortableDefinitions(Map.of(), Map.of(), Map.of(), Set.of(), Map.of("v", List.of(sql)))
+                        .engineScript("v")
+                        .isPresent();
+        assertThat(isAccepted)
+                .accepts("CREATE VIEW v AS SELECT * FROM t")
+                .rejects(
+                        "CREATE VIEW v AS SELECT * FROM 'a.csv'",
+                        "CREATE VIEW v AS SELECT '${env:EXAMPLE}'",
+                        "CREATE VIEW v AS SELECT * FROM t /*+ OPTIONS('topic' = 'other') */",
+                        "CREATE VIEW v AS SELECT 1; ADD JAR 'b.jar'",
+                        "CREATE FUNCTION f AS 'a.B'");
     }
 }

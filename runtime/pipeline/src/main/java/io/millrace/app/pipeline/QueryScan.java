@@ -17,6 +17,7 @@ import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.store.RowSnapshot;
+import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.ProjectRelations;
@@ -36,7 +37,9 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * offsets, starts no feed, and keeps no dead letters. For one thread.
  */
 public final class QueryScan implements Scannable.Scan {
+
+    public static final int MAX_OPEN = 16;
 
     private static final int PART_ROWS = 2_048;
     private static final long POLL_MILLIS = 10;
@@ -301,6 +306,38 @@ public final class QueryScan implements Scannable.Scan {
         String leftOut = deadLetters.text(pipeline.rowsIn());
         if (!leftOut.isEmpty()) {
             reader.warn().accept("In " + name + ": " + leftOut);
+        }
+    }
+
+    /** The columns of a planned table or query. */
+    public static TableDescriptor descriptor(String name, PlannedTable table) {
+        return TableDescriptor.appendOnly(
+                name,
+                table.columns().stream()
+                        .map(column ->
+                                new TableColumn(column.name(), column.type().replaceAll(" \\*\\w+TIME\\*", "")))
+                        .toList(),
+                name);
+    }
+
+    /** Opens a scan with one of {@link #MAX_OPEN} permits. The scan has to release it when it is closed. */
+    public static QueryScan limitedBy(Semaphore permits, String name, Supplier<QueryScan> open) {
+        if (!permits.tryAcquire()) {
+            throw new SqlFailure(
+                    SqlState.LIMIT_EXCEEDED,
+                    "queries can read " + MAX_OPEN + " views and sources at a time",
+                    "Try again. Make a view that is read often a materialized view.");
+        }
+        QueryScan scan = null;
+        try {
+            scan = open.get();
+            return scan;
+        } catch (MillraceException e) {
+            throw failure(name, e);
+        } finally {
+            if (scan == null) {
+                permits.release();
+            }
         }
     }
 }

@@ -11,11 +11,11 @@ import java.util.UUID;
  * @param project the same in every folder that was restored from the project's backups
  * @param copy of this folder alone
  */
-record Identity(String project, String copy) {
+public record Identity(String project, String copy) {
     private static final String FILE = "identity";
 
     /** Creates one if the folder has none. */
-    static synchronized Identity of(Path home) throws IOException {
+    public static synchronized Identity of(Path home) throws IOException {
         Path file = home.resolve(FILE);
         return Files.exists(file)
                 ? Document.read(file, Identity.class)

@@ -1,8 +1,7 @@
 package io.millrace.server.image;
 
-import io.millrace.base.AtomicFile;
+import io.millrace.app.backup.Identity;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -13,27 +12,27 @@ public final class ProjectId {
     /** Only one project owns an embedded broker. */
     public static final String OF_EMBEDDED_BROKER = "main";
 
+    /** Earlier releases wrote it. */
     private static final String FILE = "publisher.id";
 
     private ProjectId() {}
 
-    /** Reads or creates the id in the folder with the project's state. If that is read-only, the id lasts as long as the process. */
+    /** The id of the folder with the project's state. If that is read-only, the id lasts as long as the process. */
     public static String in(Path home) {
-        String id = UUID.randomUUID().toString();
+
         Path file = home.toAbsolutePath().resolve(FILE);
         try {
             if (Files.exists(file)) {
                 return Files.readString(file).strip();
             }
-            Files.createDirectories(home.toAbsolutePath());
-            AtomicFile.write(file, id.getBytes(StandardCharsets.UTF_8));
+            return Identity.of(Files.createDirectories(home.toAbsolutePath())).copy();
         } catch (IOException e) {
             LoggerFactory.getLogger(ProjectId.class)
                     .warn(
                             "Replicas will keep tables that you remove while the server is stopped, because {} cannot be used: {}",
-                            file,
+                            home,
                             e.toString());
+            return UUID.randomUUID().toString();
         }
-        return id;
     }
 }

@@ -73,8 +73,7 @@ public record ReadSchema(
         RelationInputs inputs = inputsOf(relations.values());
         Set<String> unusable = new HashSet<>(ambiguous);
         // Several projects can declare one served table. Only a view would change the meaning of its readers.
-        ambiguous.removeIf(
-                name -> all.stream().noneMatch(each -> each.definitions.views().containsKey(name)));
+        ambiguous.removeIf(name -> all.stream().noneMatch(each -> each.definitions.hasView(name)));
         relations.keySet().stream()
                 .filter(name -> !Collections.disjoint(inputs.of(List.of(name), false), ambiguous))
                 .forEach(unusable::add);

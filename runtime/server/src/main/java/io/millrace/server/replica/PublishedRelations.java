@@ -1,9 +1,11 @@
 package io.millrace.server.replica;
 
+import io.millrace.app.pipeline.QueryScan;
 import io.millrace.base.SearchPath;
 import io.millrace.optimizer.build.Relation;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.catalog.RelationInputs;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.ServedTable;
@@ -23,11 +25,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The relations of a replica. Plain views are expanded into the queries that read them; it runs no engine, connector or user code. */
+/** The relations of a replica. It computes plain views over served tables, and reads no source and runs no user code. */
 final class PublishedRelations implements ProjectRelations {
     private static final String ASK_LEADER = "Send the query to 'millrace up', or create a materialized view of it.";
 
     private final ServedTables served;
+    private final ViewEngine engine;
     private volatile Known known;
 
     /** @param columns those that have been described, by name */
@@ -36,22 +39,25 @@ final class PublishedRelations implements ProjectRelations {
             long tablesRevision,
             ReadDefinitions definitions,
             RelationInputs inputs,
-            Map<String, TableDescriptor> columns) {
+            Map<String, TableDescriptor> columns,
+            Map<String, PlannedScript> plans) {
         Known(ReadSchema schema, long tablesRevision, ReadDefinitions definitions) {
             this(
                     schema,
                     tablesRevision,
                     definitions,
                     ReadSchema.inputsOf(schema.relations()),
+                    new ConcurrentHashMap<>(),
                     new ConcurrentHashMap<>());
         }
     }
 
-    PublishedRelations(ServedTables served) {
-        this(served, new Known(ReadSchema.EMPTY, -1, ReadDefinitions.NONE));
+    PublishedRelations(ServedTables served, ViewEngine engine) {
+        this(served, engine, new Known(ReadSchema.EMPTY, -1, ReadDefinitions.NONE));
     }
 
-    private PublishedRelations(ServedTables served, Known known) {
+    private PublishedRelations(ServedTables served, ViewEngine engine, Known known) {
+        this.engine = engine;
         this.served = served;
         this.known = known;
     }
@@ -71,7 +77,7 @@ final class PublishedRelations implements ProjectRelations {
 
     @Override
     public ProjectRelations pinned() {
-        return new PublishedRelations(served, known);
+        return new PublishedRelations(served, engine, known);
     }
 
     @Override
@@ -111,6 +117,12 @@ final class PublishedRelations implements ProjectRelations {
     @Override
     public void describe(String name, boolean isRead) {
         Known now = known;
+        if (now.schema().definitions().engineViews().containsKey(name)) {
+            now.columns()
+                    .put(
+                            name,
+                            QueryScan.descriptor(name, plan(now, name).sinks().get(0)));
+        }
         now.columns().computeIfAbsent(name, first -> {
             List<TableColumn> published = now.schema().relations().stream()
                     .filter(relation -> relation.name().equals(name))
@@ -135,7 +147,7 @@ final class PublishedRelations implements ProjectRelations {
     @Override
     public boolean mayRead(String name, UserRights rights) {
         return rights.isOperator()
-                || (needsExpansion(name)
+                || (known.schema().definitions().hasView(name)
                         && inputsOf(List.of(name), false).stream()
                                 .flatMap(input -> served.find(input).stream())
                                 .allMatch(table -> rights.mayRead(table.descriptor())));
@@ -143,7 +155,26 @@ final class PublishedRelations implements ProjectRelations {
 
     @Override
     public Scannable rows(String name, Reader reader) {
-        throw needsLeader(name);
+        PlannedScript query = plan(known, name);
+        if (!mayRead(name, reader.rights())) {
+            throw ProjectRelations.denied(name);
+        }
+        TableDescriptor columns = QueryScan.descriptor(name, query.sinks().get(0));
+        return new Scannable(columns, -1, () -> engine.open(query, columns, reader));
+    }
+
+    private PlannedScript plan(Known now, String name) {
+        return now.plans()
+                .computeIfAbsent(
+                        name,
+                        first -> engine.plan(
+                                name,
+                                now.schema().definitions().engineScript(name).orElseThrow(() -> needsLeader(name)),
+                                now.inputs().of(List.of(name), false).stream()
+                                        .sorted()
+                                        .flatMap(input -> served.find(input).stream())
+                                        .map(ServedTable::descriptor)
+                                        .toList()));
     }
 
     @Override
@@ -158,7 +189,7 @@ final class PublishedRelations implements ProjectRelations {
         return new SqlFailure(
                 SqlState.NOT_SUPPORTED,
                 "a read replica cannot compute \"" + name
-                        + "\": it reads only served tables, and views of them in PostgreSQL's dialect that have no variables",
+                        + "\": it reads only served tables, and views of them without variables, hints, or functions in Java or Python",
                 ASK_LEADER);
     }
 }

@@ -31,6 +31,7 @@ public final class Replica implements AutoCloseable {
     private final TableCatalog catalog;
     private final ClientTypes ownTypes;
     private final Leaders leaders;
+    private final ViewEngine engine;
     private final PublishedRelations relations;
     private final ProcessGauges.Registration gauges;
     private @Nullable List<ReadSchema> schemas;
@@ -40,7 +41,8 @@ public final class Replica implements AutoCloseable {
         this.served = served;
         this.catalog = catalog;
         this.ownTypes = ownTypes;
-        this.relations = new PublishedRelations(served);
+        this.engine = new ViewEngine(bootstrapServers);
+        this.relations = new PublishedRelations(served, engine);
         this.leaders = new Leaders(KafkaClients.of(bootstrapServers, "millrace-replica"));
         this.gauges = ProcessGauges.register(this::gauges);
         served.setReadPoints(new ReplicaReads(served, leaders, catalog.projects()));
@@ -138,5 +140,6 @@ public final class Replica implements AutoCloseable {
     public void close() {
         gauges.close();
         leaders.close();
+        engine.close();
     }
 }

@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
 /** The views and sources of the project's newest catalog, for SQL clients. Each is read by a pipeline that lasts as long as its scan. */
 public final class DefinedRelations implements ProjectRelations {
 
-    private static final int MAX_SCANS = 16;
     private static final int MAX_KEPT_QUERIES = 64;
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
     private static final String QUERY_FILE = "$query.sql";
@@ -85,7 +84,7 @@ public final class DefinedRelations implements ProjectRelations {
 
     /** @param started gives null until the project has started */
     public DefinedRelations(Supplier<@Nullable ProjectPipelineFactory> started) {
-        this(started, new Semaphore(MAX_SCANS), null, UncommittedTables.NONE);
+        this(started, new Semaphore(QueryScan.MAX_OPEN), null, UncommittedTables.NONE);
     }
 
     private DefinedRelations(
@@ -187,7 +186,7 @@ public final class DefinedRelations implements ProjectRelations {
                     .flatMap(script -> script.tables().stream())
                     .filter(table -> table.name().equals(name))
                     .findFirst()
-                    .ifPresent(table -> now.columns().putIfAbsent(name, descriptor(name, table)));
+                    .ifPresent(table -> now.columns().putIfAbsent(name, QueryScan.descriptor(name, table)));
         }
         if (!isRead && !now.columns().containsKey(name)) {
             // An import can have thousands of tables that no pipeline reads.
@@ -218,7 +217,7 @@ public final class DefinedRelations implements ProjectRelations {
                 }
                 throw failure;
             }
-            now.columns().put(name, descriptor(name, query.sinks().get(0)));
+            now.columns().put(name, QueryScan.descriptor(name, query.sinks().get(0)));
             now.plans().put(name, query);
         }
         return query;
@@ -254,16 +253,6 @@ public final class DefinedRelations implements ProjectRelations {
         return now == null ? Set.of() : now.inputs().of(names, alsoOfMaterialized);
     }
 
-    static TableDescriptor descriptor(String name, PlannedTable table) {
-        return TableDescriptor.appendOnly(
-                name,
-                table.columns().stream()
-                        .map(column ->
-                                new TableColumn(column.name(), column.type().replaceAll(" \\*\\w+TIME\\*", "")))
-                        .toList(),
-                name);
-    }
-
     @Override
     public boolean mayRead(String name, UserRights rights) {
         Known now = Objects.requireNonNull(known());
@@ -297,13 +286,10 @@ public final class DefinedRelations implements ProjectRelations {
     public Scannable rows(String name, Reader reader) {
         Known now = Objects.requireNonNull(known());
         if (!mayRead(name, reader.rights())) {
-            throw new SqlFailure(
-                    SqlState.NOT_ALLOWED,
-                    "permission denied for " + name,
-                    "It needs the right to read every table and topic behind it. Files and other systems are read only for operators.");
+            throw ProjectRelations.denied(name);
         }
         PlannedScript query = plan(now, name);
-        TableDescriptor columns = descriptor(name, query.sinks().get(0));
+        TableDescriptor columns = QueryScan.descriptor(name, query.sinks().get(0));
         return new Scannable(columns, -1, () -> open(now.factory(), query, columns, reader));
     }
 
@@ -326,7 +312,8 @@ public final class DefinedRelations implements ProjectRelations {
             PlannedScript plan = Objects.requireNonNullElseGet(
                     now.queries().get(script), () -> planStatement(now.factory().plans(), now.catalog(), script));
             now.queries().put(script, plan);
-            TableDescriptor columns = descriptor("$query", plan.sinks().get(0));
+            TableDescriptor columns =
+                    QueryScan.descriptor("$query", plan.sinks().get(0));
             return new Computed(
                     columns, reader -> new Scannable(columns, -1, () -> open(now.factory(), plan, columns, reader)));
         } catch (MillraceException e) {
@@ -336,25 +323,11 @@ public final class DefinedRelations implements ProjectRelations {
 
     private Scannable.Scan open(
             ProjectPipelineFactory factory, PlannedScript query, TableDescriptor columns, Reader reader) {
-        if (!scans.tryAcquire()) {
-            throw new SqlFailure(
-                    SqlState.LIMIT_EXCEEDED,
-                    "queries can read " + MAX_SCANS + " views and sources at a time",
-                    "Try again. Make a view that is read often a materialized view.");
-        }
-        Scannable.Scan scan = null;
-        try {
+        return QueryScan.limitedBy(scans, columns.name(), () -> {
             requireFeeds(factory, query);
             awaitCommits(factory, query, reader);
-            scan = new QueryScan(factory.plans().runtime(), query, columns, reader, scans::release);
-            return scan;
-        } catch (MillraceException e) {
-            throw QueryScan.failure(columns.name(), e);
-        } finally {
-            if (scan == null) {
-                scans.release();
-            }
-        }
+            return new QueryScan(factory.plans().runtime(), query, columns, reader, scans::release);
+        });
     }
 
     /** The topic of a feed that no pipeline runs is empty or out of date. */

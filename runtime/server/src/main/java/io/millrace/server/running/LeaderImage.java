@@ -1,5 +1,6 @@
 package io.millrace.server.running;
 
+import io.millrace.app.pipeline.QueryScan;
 import io.millrace.engine.align.Read;
 import io.millrace.engine.align.TablePoint;
 import io.millrace.engine.align.Timeline;
@@ -148,7 +149,7 @@ public final class LeaderImage implements ImageSource {
                 .map(relation -> new ReadSchema.Relation(
                         relation.name(),
                         relation.kind(),
-                        definitions.views().containsKey(relation.name()) ? relation.query() : "",
+                        definitions.hasView(relation.name()) ? relation.query() : "",
                         relation.kind().isServed()
                                 ? List.of()
                                 : columns(catalog, relation.name(), planned.get(relation.name())),
@@ -170,7 +171,7 @@ public final class LeaderImage implements ImageSource {
                 ? catalog.forReads().declaredColumns(name).stream()
                         .map(column -> new ReadSchema.Column(column.getKey(), column.getValue()))
                         .toList()
-                : DefinedRelations.descriptor(name, planned).columns().stream()
+                : QueryScan.descriptor(name, planned).columns().stream()
                         .map(column -> new ReadSchema.Column(column.name(), column.type()))
                         .toList();
     }

@@ -146,4 +146,12 @@ public interface ProjectRelations {
     default Computed compute(String query, SearchPath path, ZoneId zone, UserRights rights) {
         throw new SqlFailure(SqlState.NOT_SUPPORTED, "this query needs the engine, and no project runs here");
     }
+
+    /** The refusal of a view or source. */
+    static SqlFailure denied(String name) {
+        return new SqlFailure(
+                SqlState.NOT_ALLOWED,
+                "permission denied for " + name,
+                "It needs the right to read every table and topic behind it. Files and other systems are read only for operators.");
+    }
 }
