@@ -13,6 +13,7 @@ import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.serve.ServeOptions;
 import io.millrace.serve.ServeServer;
@@ -32,6 +33,7 @@ import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.SqlEndpoint;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.policy.SqlPolicies;
 import io.millrace.sql.wire.WireServer;
 import io.millrace.testkit.Await;
 import java.io.Reader;
@@ -155,6 +157,7 @@ class RightsMatrixTest {
         sqlPort =
                 keep(new WireServer(address, server.tables(), database, socket -> false, new NoEdits(), server.acls()));
 
+        server.tables().setPolicyEvaluator(new SqlPolicies(server.tables(), () -> ReadDefinitions.NONE));
         TableDescriptor wages = table("wages").asAlerts();
         server.tables().register(wages);
         server.tables().register(table("bonuses"));

@@ -91,7 +91,7 @@ class RowPoliciesTest {
         assertThat(run.out() + run.err())
                 .contains(
                         "rights.sql:1:",
-                        "column 'client'",
+                        "Column 'client'",
                         "rights.sql:2:",
                         "none named 'shop.ordrs'",
                         "Role 'authenticted' does not exist");
@@ -191,9 +191,9 @@ class RowPoliciesTest {
     private static void checkDefinitions(RunningFolder up, PortScript db, String rows) throws Exception {
         RunningFolder.until("replicas are told", () -> up.text("/api/topics/millrace.tables/events")
                 .contains("small"));
-        assertThat(db.run("CREATE POLICY p ON orders USING (lower(customer) = 'a')"))
-                .contains("column of the view");
-        assertThat(db.run("CREATE POLICY p ON orders USING (id = 'a')")).contains("another type");
+        assertThat(db.run("CREATE POLICY p ON orders USING (id IN (SELECT id FROM orders))"))
+                .contains("infinite recursion");
+        assertThat(db.run("CREATE POLICY p ON orders USING (id = 'a')")).contains("is not valid");
         assertThat(db.run("ALTER TABLE orders RENAME TO sales")).contains("row-level security");
         assertThat(db.run("DROP POLICY small ON orders")).isEqualTo("0");
         assertThat(up.text(rows)).contains("ann");

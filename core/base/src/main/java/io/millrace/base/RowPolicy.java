@@ -1,75 +1,72 @@
 package io.millrace.base;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code CREATE POLICY}: which rows of a table some readers get. Replicas receive it as JSON, so its components are a stored format.
+ * A {@code CREATE POLICY}: which rows of a table some readers get. Its components are a stored format.
  *
  * @param restrictive whether it limits what the other policies allow, instead of adding to it
- * @param roles names of users, {@link #PUBLIC} or {@link #TOKENS}
- * @param alternatives the condition in disjunctive normal form: a row passes if all comparisons of one list hold
+ * @param roles as written: users, the project's roles, {@link #PUBLIC} or {@link #TOKENS}
+ * @param members those of these roles, at any depth
+ * @param anyOf a row also passes if one of these gives it to the reader
  */
-public record RowPolicy(String name, boolean restrictive, List<String> roles, List<List<Comparison>> alternatives) {
+public record RowPolicy(
+        String name,
+        boolean restrictive,
+        List<String> roles,
+        List<String> members,
+        Condition condition,
+        List<RowPolicy> anyOf) {
     public static final String PUBLIC = "public";
     public static final String TOKENS = "authenticated";
 
-    /** Only the left side can be a column. It does not hold if a compared value is NULL. */
-    public record Comparison(Operand left, Operator operator, Operand right) {}
-
-    public enum Operator {
-        EQ,
-        NE,
-        LT,
-        LTE,
-        GT,
-        GTE,
-        /** The right side is the constant {@code true}, or {@code false} for {@code IS NOT NULL}. */
-        NULL,
-        /** The right side is a claim with an array. */
-        IN
-    }
-
     /**
-     * @param parts the name of a column, the text of a constant, or the path of a claim
-     * @param casts applied to the value, in this order
+     * Expressions in PostgreSQL's dialect.
+     *
+     * @param check that of {@code WITH CHECK}, which only the catalog shows; empty if there is none
      */
-    public record Operand(
-            Kind kind,
-            List<String> parts,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<PolicyCast> casts) {
-        public Operand {
-            casts = Objects.requireNonNullElse(casts, List.of());
+    public record Condition(String using, SearchPath path, boolean selectOnly, String check) {
+        public Condition {
+            Objects.requireNonNull(using);
+            Objects.requireNonNull(path);
         }
 
-        public Operand(Kind kind, List<String> parts) {
-            this(kind, parts, List.of());
-        }
-
-        public Operand castTo(PolicyCast type) {
-            return new Operand(
-                    kind, parts, Stream.concat(casts.stream(), Stream.of(type)).toList());
-        }
-
-        public static Operand constant(Object value) {
-            return new Operand(Kind.CONSTANT, List.of(value.toString()));
+        public static Condition of(String using) {
+            return new Condition(using, SearchPath.DEFAULT, true, "");
         }
     }
 
-    public enum Kind {
-        COLUMN,
-        CONSTANT,
-        USER,
-        CLAIM
+    public RowPolicy(String name, boolean restrictive, List<String> roles, Condition condition) {
+        this(name, restrictive, roles, List.of(), condition, List.of());
+    }
+
+    /** @param alternatives what earlier releases have in place of the components after the roles */
+    @JsonCreator
+    static RowPolicy stored(
+            @JsonProperty("name") String name,
+            @JsonProperty("restrictive") boolean restrictive,
+            @JsonProperty("roles") List<String> roles,
+            @JsonProperty("members") List<String> members,
+            @JsonProperty("condition") @Nullable Condition condition,
+            @JsonProperty("anyOf") List<RowPolicy> anyOf,
+            @JsonProperty("alternatives") JsonNode alternatives) {
+        return condition == null
+                ? new RowPolicy(
+                        name, restrictive, List.copyOf(roles), Condition.of(LegacyConditions.toSql(alternatives)))
+                : new RowPolicy(
+                        name, restrictive, List.copyOf(roles), List.copyOf(members), condition, List.copyOf(anyOf));
     }
 
     /** What a table without row-level security gives: all rows to users, and none to tokens. */
     public static List<RowPolicy> unrestricted() {
-        return List.of(new RowPolicy("all users", false, List.of(PUBLIC), List.of(List.of(isToken(false)))));
+        return List.of(new RowPolicy("all users", false, List.of(PUBLIC), Condition.of("current_user IS NOT NULL")));
     }
 
     /** Policies that give each reader the rows that both lists give it. They begin with the first list. */
@@ -79,48 +76,42 @@ public record RowPolicy(String name, boolean restrictive, List<String> roles, Li
                 .filter(policy -> policy.restrictive && !first.contains(policy))
                 .forEach(both::add);
         if (first.stream().anyMatch(policy -> !policy.restrictive && !second.contains(policy))) {
-            both.add(
-                    new RowPolicy(
-                            "earlier policies",
-                            true,
-                            List.of(PUBLIC),
-                            second.stream()
-                                    .filter(policy -> !policy.restrictive)
-                                    .flatMap(policy -> and(
-                                            policy.roles.stream()
-                                                    .map(RowPolicy::hasRole)
-                                                    .toList(),
-                                            policy.alternatives)
-                                            .stream())
-                                    .toList()));
+            both.add(new RowPolicy(
+                    "earlier policies",
+                    true,
+                    List.of(PUBLIC),
+                    List.of(),
+                    Condition.of("false"),
+                    second.stream().filter(policy -> !policy.restrictive).toList()));
         }
         return both;
     }
 
-    private static List<Comparison> hasRole(String role) {
-        return switch (role) {
-            case PUBLIC -> List.of();
-            case TOKENS -> List.of(isToken(true));
-            default -> List.of(new Comparison(new Operand(Kind.USER, List.of()), Operator.EQ, Operand.constant(role)));
-        };
+    /** @param user null for a token */
+    public boolean appliesTo(@Nullable String user) {
+        String role = user == null ? TOKENS : user;
+        return roles.contains(PUBLIC) || (!TOKENS.equals(user) && (roles.contains(role) || members.contains(role)));
     }
 
-    private static Comparison isToken(boolean expected) {
-        return new Comparison(new Operand(Kind.USER, List.of()), Operator.NULL, Operand.constant(expected));
-    }
-
-    /** Those of its roles that are neither built in nor users. */
-    public List<String> unknownRoles(Predicate<String> isUser) {
+    /** Those of its roles that are neither built in nor known. */
+    public List<String> unknownRoles(Predicate<String> exists) {
         return roles.stream()
-                .filter(role -> !role.equals(PUBLIC) && !role.equals(TOKENS) && !isUser.test(role))
+                .filter(role -> !role.equals(PUBLIC) && !role.equals(TOKENS) && !exists.test(role))
                 .toList();
     }
 
-    /** {@code AND} of two conditions in disjunctive normal form. */
-    public static <T> List<List<T>> and(List<List<T>> left, List<List<T>> right) {
-        return left.stream()
-                .flatMap(one -> right.stream().map(other -> Stream.concat(one.stream(), other.stream())
-                        .toList()))
-                .toList();
+    public RowPolicy withRoles(List<String> newRoles, List<String> newMembers) {
+        return new RowPolicy(name, restrictive, newRoles, newMembers, condition, anyOf);
+    }
+
+    /** With the search path of its statement. */
+    public RowPolicy in(SearchPath path) {
+        return new RowPolicy(
+                name,
+                restrictive,
+                roles,
+                members,
+                new Condition(condition.using, path, condition.selectOnly, condition.check),
+                anyOf);
     }
 }

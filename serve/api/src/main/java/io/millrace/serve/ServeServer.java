@@ -83,7 +83,7 @@ public final class ServeServer implements AutoCloseable {
         this.keeper = new TableKeeper(pipelines, tables);
         TopicReaders readers = new TopicReaders(clients);
         this.browsing = new Browsing(clients, readers, new Schemas(), new Resender(follower, writer, readers));
-        this.acls = new BrokerAcls(clients, tables::policies);
+        this.acls = new BrokerAcls(clients, tables);
         this.alerting = new Alerting(follower, writer, readers, tables, pipelines);
         this.api = address -> HttpApi.start(
                 address,

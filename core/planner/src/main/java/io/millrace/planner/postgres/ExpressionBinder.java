@@ -198,6 +198,9 @@ final class ExpressionBinder {
         // A parameter comes first, so that no alias can hide it.
         Value parameter = expr instanceof Expr.Name name ? binding.parameter(name) : null;
         Value special = parameter != null ? parameter : specialForms.bind(expr);
+        if (special == null && binding.catalog.isPolicy()) {
+            special = new PolicyForms(binding, this).bind(expr);
+        }
         if (special != null) {
             return special;
         } else if (expr instanceof Expr.Literal literal) {
@@ -224,6 +227,10 @@ final class ExpressionBinder {
                     : quantified(test);
         }
         throw RowValues.misplaced(expr.at());
+    }
+
+    boolean isRow(Expr expr) {
+        return rows().isRow(expr);
     }
 
     private RowValues rows() {

@@ -154,7 +154,7 @@ final class ReadInputs {
         return name instanceof Expr.Cast cast && cast.type().name().equals("regclass") ? cast.value() : name;
     }
 
-    private static Value sessionCall(String operator, String function, List<Value> texts) {
+    static Value sessionCall(String operator, String function, List<Value> texts) {
         return BuiltIns.of(operator, Type.TEXT, true, concat(List.of(Literals.text(function)), texts));
     }
 

@@ -13,12 +13,12 @@ import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.ColumnTypes;
+import io.millrace.serve.table.NoTopics;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableRecord;
-import io.millrace.serve.table.TableTopics;
 import io.millrace.sql.SqlEndpoint;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.table.ProjectRelations;
@@ -34,20 +34,17 @@ import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.apache.flink.types.Row;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.jdbc.PgResultSet;
@@ -179,32 +176,6 @@ final class PostgresPort implements AutoCloseable {
     public void close() throws SQLException {
         client.close();
         endpoint.close();
-    }
-
-    private static final class NoTopics implements TableTopics {
-        @Override
-        public void follow(ServedTable table) {
-            table.loaded();
-            table.settled();
-        }
-
-        @Override
-        public void unfollow(ServedTable table) {}
-
-        @Override
-        public Duration lag(String topic) {
-            return Duration.ZERO;
-        }
-
-        @Override
-        public CompletableFuture<Void> current(Collection<String> topics) {
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public Map<Integer, Long> ends(String topic, Duration timeout) {
-            return Map.of();
-        }
     }
 
     /** It has a dialect, and nothing to write or to compute. */

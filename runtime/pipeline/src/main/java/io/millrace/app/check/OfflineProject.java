@@ -273,6 +273,11 @@ public final class OfflineProject {
         }
         while (true) {
             planOnce(catalog, isThorough);
+            if (isThorough) {
+                Objects.requireNonNull(policies)
+                        .check(served)
+                        .forEach(error -> diagnostics.add(Diagnostic.error(error)));
+            }
             boolean hasNewFailure = false;
             for (Diagnostic diagnostic : diagnostics) {
                 hasNewFailure |= diagnostic.isError() && failed.add(diagnostic.position());
@@ -433,11 +438,11 @@ public final class OfflineProject {
         }
     }
 
-    /** Checks its indexes and policies. */
+    /** Checks its indexes. */
     private TableDescriptor checkServed(PlannedTable table) {
         TableDescriptor descriptor = Serving.descriptor(table);
         served.put(descriptor.name(), descriptor);
-        Objects.requireNonNull(policies).check(descriptor).forEach(error -> diagnostics.add(Diagnostic.error(error)));
+
         return descriptor;
     }
 

@@ -1,9 +1,12 @@
 package io.millrace.app.rules;
 
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.base.RowPolicy;
 import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.names.Directive;
@@ -14,9 +17,9 @@ import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementNames;
-import io.millrace.serve.rights.PolicyReader;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.policy.PolicyBinder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -60,7 +64,12 @@ public final class ProjectPolicies {
     private final List<SqlError> warnings = new ArrayList<>();
 
     /** A statement about row-level security, with the project's name for its table. */
-    public record Declared(ProjectFile file, SqlStatement statement, PolicyStatement parsed, String table) {
+    public record Declared(
+            ProjectFile file, SqlStatement statement, PolicyStatement parsed, String table, SearchPath path) {
+        Stream<RowPolicy> policy() {
+            return Stream.ofNullable(parsed.policy()).map(written -> written.in(path));
+        }
+
         public SqlError error(String reason, String hint) {
             return SqlError.in(statement, statement.tokens().get(0), reason, hint);
         }
@@ -149,7 +158,7 @@ public final class ProjectPolicies {
             if (directive instanceof Directive.SetPath set) {
                 path = set.path();
             } else if (directive instanceof Directive.Policy policy) {
-                found.add(new Declared(file, statement, policy.statement(), tableOf(policy.statement(), path)));
+                found.add(new Declared(file, statement, policy.statement(), tableOf(policy.statement(), path), path));
             }
         }
         return found;
@@ -215,9 +224,7 @@ public final class ProjectPolicies {
     List<RowPolicy> policiesOf(String table) {
         return isUnclear(table)
                 ? List.of()
-                : of(table).stream()
-                        .flatMap(each -> Stream.ofNullable(each.parsed().policy()))
-                        .toList();
+                : of(table).stream().flatMap(Declared::policy).toList();
     }
 
     /** A digest of the SQL that computes a table, through all layers. */
@@ -262,13 +269,24 @@ public final class ProjectPolicies {
         return warnings;
     }
 
-    /** The policies that do not fit the columns of their table. */
-    public List<SqlError> check(TableDescriptor table) {
-        return of(table.name()).stream()
-                .flatMap(each -> Stream.ofNullable(each.parsed().policy())
-                        .flatMap(policy -> PolicyReader.mismatch(table, policy).stream())
+    /** The policies that do not fit these tables, which are given by name. */
+    public List<SqlError> check(Map<String, TableDescriptor> tables) {
+        PolicyBinder binder = new PolicyBinder(
+                definitions(),
+                name -> Optional.ofNullable(tables.get(name)),
+                table -> List.of(),
+                inForce().byTable());
+        return declared.stream()
+                .filter(each -> tables.containsKey(each.table()))
+                .flatMap(each -> each.policy()
+                        .flatMap(policy -> binder.problem(requireNonNull(tables.get(each.table())), policy).stream())
                         .map(reason -> each.error(reason, "Until that is fixed, only operators can read the table.")))
                 .toList();
+    }
+
+    /** What policies can use besides tables. */
+    public ReadDefinitions definitions() {
+        return catalog.forReads();
     }
 
     /** As the files alone have them; {@link Protection} adds what earlier files have declared. */

@@ -38,7 +38,7 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
     /** Beside the folder with the state of the pipelines. */
     private static final String FILE = "policies.json";
 
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
 
     public static final Protection NONE = new Protection(FORMAT, Set.of(), Map.of());
 
@@ -63,7 +63,7 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
     public static Optional<Protection> read(Path file) {
         try {
             Protection stored = Json.mapper().readValue(Files.readAllBytes(file), Protection.class);
-            if (stored.format != FORMAT) {
+            if (stored.format < 1 || stored.format > FORMAT) {
                 throw new IOException("this release does not know its format");
             }
             return Optional.of(stored);
@@ -160,8 +160,9 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
                         (policy.restrictive() || files.of(name).isEmpty()) && !files.removes(name, policy.name()))
                 .filter(policy -> files.policiesOf(name).stream()
                         .noneMatch(declared -> declared.name().equals(policy.name())
-                                || declared.equals(
-                                        new RowPolicy(declared.name(), true, policy.roles(), policy.alternatives()))))
+                                || (declared.restrictive()
+                                        && declared.roles().equals(policy.roles())
+                                        && declared.condition().equals(policy.condition()))))
                 .toList();
     }
 
@@ -203,7 +204,7 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
         } else {
             changed.put(name, table);
         }
-        return new Protection(format, known, changed);
+        return new Protection(FORMAT, known, changed);
     }
 
     public RowPolicies inForce(ProjectPolicies files, Predicate<String> isUser) {
@@ -241,7 +242,7 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
     /** A restriction for an unknown role may be meant for any reader. */
     private static RowPolicy withKnownRoles(RowPolicy policy, Predicate<String> isUser) {
         return policy.restrictive() && !policy.unknownRoles(isUser).isEmpty()
-                ? new RowPolicy(policy.name(), true, List.of(RowPolicy.PUBLIC), policy.alternatives())
+                ? policy.withRoles(List.of(RowPolicy.PUBLIC), List.of())
                 : policy;
     }
 

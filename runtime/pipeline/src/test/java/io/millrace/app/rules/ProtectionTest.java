@@ -18,18 +18,24 @@ class ProtectionTest {
                 "left": {"kind": "COLUMN", "parts": ["tenant"]}, "operator": "EQ",
                 "right": {"kind": "CLAIM", "parts": ["org"], "casts": [{"type": "varchar", "modifiers": [3]}]}}]]}]}}}""";
 
+    private static final String FORMAT_2 = """
+            {"format": 2, "known": ["feed"], "tables": {"feed": {
+              "topic": "millrace.served.feed", "definition": "d", "earlier": [], "isRolledBack": false,
+              "policies": [{"name": "own", "restrictive": false, "roles": ["staff"], "members": ["ann"], "anyOf": [],
+                "condition": {"using": "n > 0", "path": {"schemas": ["shop"]}, "selectOnly": true, "check": ""}}]}}}""";
+
     @TempDir
     private Path folder;
 
     @Test
-    void readsAndWritesTheFirstFormat() throws IOException {
+    void readsTheFirstFormat() throws IOException {
         Path copy = folder.resolve("copy");
-        Protection.read(Files.writeString(folder.resolve("policies.json"), FORMAT_1))
-                .orElseThrow()
-                .write(copy);
-
-        assertThat(Json.mapper().readTree(copy.toFile()))
-                .isEqualTo(Json.mapper().readTree(FORMAT_1));
+        Protection stored = Protection.read(Files.writeString(folder.resolve("policies.json"), FORMAT_1))
+                .orElseThrow();
+        assertThat(stored.tables().get("feed").policies().get(0).condition().using())
+                .isEqualTo("\"tenant\" = (auth.jwt() -> 'org' #>> '{}')::\"varchar\"(3)");
+        stored.write(copy);
+        assertThat(Protection.read(copy)).contains(stored);
     }
 
     @Test
@@ -37,5 +43,19 @@ class ProtectionTest {
         Path file = Files.writeString(folder.resolve("policies.json"), FORMAT_1.substring(0, 50));
 
         assertThatThrownBy(() -> Protection.read(file)).hasMessageContaining("cannot be read");
+    }
+
+    @Test
+    void readsAndWritesTheSecondFormat() throws IOException {
+        assertStable(FORMAT_2);
+    }
+
+    private void assertStable(String stored) throws IOException {
+        Path copy = folder.resolve("copy");
+        Protection.read(Files.writeString(folder.resolve("policies.json"), stored))
+                .orElseThrow()
+                .write(copy);
+        assertThat(Json.mapper().readTree(copy.toFile()))
+                .isEqualTo(Json.mapper().readTree(stored));
     }
 }

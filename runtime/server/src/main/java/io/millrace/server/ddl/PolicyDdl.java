@@ -10,13 +10,13 @@ import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
-import io.millrace.serve.rights.PolicyReader;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.server.catalog.Step;
 import io.millrace.server.running.PolicyEnforcer;
 import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.policy.PolicyBinder;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs a client's statement about row-level security. Each policy gets a file of its own. */
@@ -81,7 +82,12 @@ final class PolicyDdl {
                 files.descriptor(table).orElseThrow(() -> SqlTables.unknown(table, served.names(), -1));
         files.dependOn(Stream.ofNullable(TableDdl.find(catalog, table)).toList());
         Optional.ofNullable(statement.policy())
-                .flatMap(policy -> PolicyReader.mismatch(columns, policy))
+                .flatMap(policy -> new PolicyBinder(
+                                catalog.forReads(),
+                                files::descriptor,
+                                any -> List.of(),
+                                policies.inForce().byTable())
+                        .problem(columns, policy.in(client.searchPath())))
                 .ifPresent(reason -> {
                     throw new SqlFailure(SqlState.MALFORMED_QUERY, reason);
                 });
@@ -94,8 +100,12 @@ final class PolicyDdl {
                             "role \"" + role + "\" does not exist",
                             "'millrace secure' lists and adds users. Tokens have the role authenticated.");
                 });
-        String schema = SearchPath.schemaOf(table, catalog.names().schemas());
-        String path = schema.equals(SearchPath.PUBLIC) ? "" : "SET search_path = " + SqlToken.literal(schema) + ";\n";
+        List<String> schemas = client.searchPath().existing(catalog.names().schemas());
+        String path = SearchPath.of(schemas).equals(SearchPath.DEFAULT)
+                ? ""
+                : schemas.stream()
+                        .map(SqlToken::literal)
+                        .collect(Collectors.joining(", ", "SET search_path = ", ";\n"));
         // The file is in the dialect in which the statement was read, so that it is cut into the same tokens.
         String sql = "SET '" + SqlDialect.KEY + "' = 'postgres';\n" + path
                 + ClientText.of(text, SqlDialect.POSTGRES).plainSql() + ";\n";

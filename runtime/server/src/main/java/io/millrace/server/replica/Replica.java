@@ -3,12 +3,14 @@ package io.millrace.server.replica;
 import io.millrace.base.ProcessGauges;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.table.ColumnTypes;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.server.image.ImageLog;
 import io.millrace.server.image.ReadSchema;
+import io.millrace.sql.policy.SqlPolicies;
 import io.millrace.sql.table.ProjectRelations;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +87,8 @@ public final class Replica implements AutoCloseable {
 
     private void apply(ReadSchema schema) {
         relations.setSchema(schema);
+        ReadDefinitions definitions = relations.definitions();
+        served.setPolicyEvaluator(new SqlPolicies(served, () -> definitions));
         UserTypes types = relations.definitions().types();
         served.setTypes(
                 new ColumnTypes(ownTypes == ClientTypes.POSTGRES ? ownTypes : schema.clientTypes(), types::labels));

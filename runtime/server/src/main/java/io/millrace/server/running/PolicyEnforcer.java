@@ -12,6 +12,7 @@ import io.millrace.server.change.RenamedTable;
 import io.millrace.server.project.AccessControl;
 import io.millrace.server.project.Notices;
 import io.millrace.server.project.Project;
+import io.millrace.sql.policy.SqlPolicies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -80,6 +81,7 @@ public final class PolicyEnforcer {
                     : project.states().pipelines().isEmpty() ? Protection.NONE : Protection.accepting(declared);
         }
         files = declared;
+        served.setPolicyEvaluator(new SqlPolicies(served, declared::definitions));
         declared.warnings().forEach(each -> notices.say(null, each.getMessage() + ". " + each.hint()));
         change(now -> now.declare(
                 declared,

@@ -36,13 +36,13 @@ class TableEntriesTest {
 
     @Test
     void uncommittedPoliciesOnlyRestrict() {
-        List<RowPolicy> everyone = List.of(new RowPolicy("all", false, List.of(RowPolicy.PUBLIC), List.of(List.of())));
+        List<RowPolicy> everyone =
+                List.of(new RowPolicy("all", false, List.of(RowPolicy.PUBLIC), RowPolicy.Condition.of("true")));
         assertThat(during(List.of(), null)).isEmpty();
         assertThat(during(null, List.of())).isEmpty();
         assertThat(during(everyone, List.of())).isEmpty();
         assertThat(during(List.of(), everyone))
-                .anyMatch(
-                        policy -> policy.restrictive() && policy.alternatives().isEmpty());
+                .anyMatch(policy -> policy.restrictive() && policy.anyOf().isEmpty());
     }
 
     private static @Nullable List<RowPolicy> during(

@@ -1,6 +1,8 @@
 package io.millrace.serve.http;
 
 import io.millrace.access.Claims;
+import io.millrace.base.RowPolicy;
+import io.millrace.data.MillraceException;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.ChangeFilter;
 import io.millrace.serve.table.JsonBytes;
@@ -40,10 +42,12 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
     private final HttpApi.Limits limits;
     private final BlockingQueue<TableChange> queue;
     private final Runnable wake;
+    private final List<RowPolicy> policies;
 
     // Run state.
     private ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private @Nullable Start start;
+    private Iterator<TableChange> ofPolicies = Collections.emptyIterator();
     private long snapshotRows;
     private List<String> reported = List.of();
     private boolean hasEnded;
@@ -76,6 +80,7 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
         this.filter = request.filter();
         this.limits = limits;
         this.wake = wake;
+        this.policies = request.visible().condition().policies();
         this.queue = new LinkedBlockingQueue<>(limits.queuedChanges());
     }
 
@@ -146,7 +151,11 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
 
     /** Called now and then, from any thread, with the table's present warnings. */
     void tick(List<String> current) {
-        boolean isDue = !current.equals(warnings) || table.hasEnded() || hasExpired() || needsHeartbeat();
+        boolean isDue = !current.equals(warnings)
+                || table.hasEnded()
+                || hasExpired()
+                || needsHeartbeat()
+                || filter.isOutdated();
         warnings = current;
         if (isDue) {
             wake.run();
@@ -168,6 +177,8 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
             if (!hasEnded) {
                 fill();
             }
+        } catch (MillraceException e) {
+            end("dropped", String.valueOf(e.getMessage()), "Connect again with ?snapshot=true.");
         } catch (QueryException e) {
             end("dropped", String.valueOf(e.getMessage()), e.hint());
         }
@@ -183,7 +194,7 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
         int waiting = queue.size(); // these were made before the rights are checked
         if (hasExpired()) {
             end("expired", "The token has expired.", "Connect again with a new one.");
-        } else if (!request.visible().condition().equals(request.rights().get().rowsOf(table.descriptor()))) {
+        } else if (!policies.equals(request.rights().get().policiesOf(table.descriptor()))) {
             end("dropped", "This client's rights to the table have changed.", "Connect again with ?snapshot=true.");
         } else if (start != null) {
             sendSnapshot(start);
@@ -220,9 +231,18 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
             reported = warnings;
             events().event("warnings", JsonResponses.bytes(Map.of("warnings", reported)));
         }
-        for (int i = 0; i < count && buffer.size() < CHUNK_BYTES && isNextDue(); i++) {
-            TableChange change = queue.poll();
-            send(change == null ? null : filter.apply(change));
+        for (int left = count; buffer.size() < CHUNK_BYTES; ) {
+            boolean isDue = left > 0 && isNextDue(); // first, because its commit may also change who is a member
+            ofPolicies = ofPolicies.hasNext() ? ofPolicies : filter.followPolicies(queue::peek);
+            if (ofPolicies.hasNext()) {
+                send(ofPolicies.next());
+            } else if (isDue) {
+                left--;
+                TableChange change = queue.poll();
+                send(change == null ? null : filter.apply(change));
+            } else {
+                break;
+            }
         }
         if (buffer.size() == 0 && needsHeartbeat()) {
             events().heartbeat();

@@ -8,7 +8,6 @@ import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineView;
 import io.millrace.serve.pipeline.StatusSampler;
 import io.millrace.serve.pipeline.VerifyControl;
-import io.millrace.serve.rights.PolicyReader;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTables;
@@ -133,7 +132,8 @@ final class HealthRoutes {
                                 .byTable()
                                 .getOrDefault(table.descriptor().name(), List.of())
                                 .stream()
-                                .flatMap(policy -> PolicyReader.mismatch(table.descriptor(), policy).stream())));
+                                .flatMap(policy ->
+                                        tables.policyEvaluator().problem(table.descriptor(), policy).stream())));
     }
 
     private static void add(List<Finding> findings, String status, @Nullable String problem) {

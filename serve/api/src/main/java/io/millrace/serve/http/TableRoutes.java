@@ -17,7 +17,6 @@ import io.millrace.serve.table.KeySpelling;
 import io.millrace.serve.table.QueryException;
 import io.millrace.serve.table.QueryResult;
 import io.millrace.serve.table.ReadPoint;
-import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.StoredRow;
@@ -475,9 +474,7 @@ final class TableRoutes {
         }
         return new ChangeFilter(
                 visible.table(),
-                visible.condition()
-                        .and(RowCondition.of(
-                                TableQuery.parse(table, parameters, 1).filters())),
+                visible.condition().and(TableQuery.parse(table, parameters, 1).filters()),
                 columns);
     }
 

@@ -55,9 +55,8 @@ final class TopicRights {
     Supplier<UserRights> following(Context context) {
         Caller caller = Caller.of(context);
         Claims claims = caller.claims();
-        return () -> claims != null
-                ? UserRights.ofToken(claims, tables.policies())
-                : acls.of(access, caller.user(), caller.address());
+        return () ->
+                claims != null ? UserRights.ofToken(claims, tables) : acls.of(access, caller.user(), caller.address());
     }
 
     /** For one request, and its thread. */

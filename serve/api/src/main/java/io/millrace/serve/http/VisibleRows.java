@@ -9,11 +9,11 @@ import java.util.function.Predicate;
 /** A table, and those of its rows that the caller may read. */
 record VisibleRows(ServedTable table, RowCondition condition) {
     TableMoment at(ReadPoint point) {
-        return point.of(table).where(condition);
+        return point.of(table).where(condition.refreshed()); // the read may have waited for the point
     }
 
     /** Tests the JSON of rows. */
     Predicate<byte[]> matcher() {
-        return condition.matcher(table.types());
+        return condition.refreshed().matcher(table.types());
     }
 }

@@ -7,7 +7,8 @@ import io.millrace.access.User;
 import io.millrace.serve.log.LogAnswers;
 import io.millrace.serve.log.LogClients;
 import io.millrace.serve.log.LogUnavailableException;
-import io.millrace.serve.table.RowPolicies;
+import io.millrace.serve.table.PolicyReader;
+import io.millrace.serve.table.ServedTables;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +18,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -49,7 +49,7 @@ public final class BrokerAcls {
     private static final String LOCAL = "ANONYMOUS";
 
     private final LogClients clients;
-    private final Supplier<RowPolicies> policies;
+    private final ServedTables tables;
     private final Object changing = new Object();
     private volatile @Nullable Request request;
     private volatile @Nullable TopicRules known;
@@ -61,8 +61,8 @@ public final class BrokerAcls {
         }
     }
 
-    public BrokerAcls(LogClients clients, Supplier<RowPolicies> policies) {
-        this.policies = policies;
+    public BrokerAcls(LogClients clients, ServedTables tables) {
+        this.tables = tables;
         this.clients = clients;
     }
 
@@ -79,12 +79,13 @@ public final class BrokerAcls {
         return role == Role.OPERATE
                 ? UserRights.ALL
                 : new UserRights(
-                        new PolicyReader(user, null),
+                        PolicyReader.ofUser(user),
                         role,
                         address.replace("[", "").replace("]", ""),
                         rules(),
                         access.guardsBroker(),
-                        policies.get());
+                        tables.policies(),
+                        tables.policyEvaluator());
     }
 
     private TopicRules rules() {

@@ -6,8 +6,12 @@ import io.millrace.access.Role;
 import io.millrace.access.TopicRules;
 import io.millrace.base.RowPolicy;
 import io.millrace.kafka.InternalTopics;
+import io.millrace.serve.table.PermittedRows;
+import io.millrace.serve.table.PolicyEvaluator;
+import io.millrace.serve.table.PolicyReader;
 import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.RowPolicies;
+import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
 import java.util.HashMap;
 import java.util.List;
@@ -21,11 +25,18 @@ import org.jspecify.annotations.Nullable;
 public final class UserRights {
     /** Of the role {@code operate}, and of clients that need no login. */
     public static final UserRights ALL = new UserRights(
-            new PolicyReader("", null), Role.OPERATE, "", new TopicRules(List.of()), true, RowPolicies.NONE);
+            PolicyReader.ofUser(""),
+            Role.OPERATE,
+            "",
+            new TopicRules(List.of()),
+            true,
+            RowPolicies.NONE,
+            PolicyEvaluator.NONE);
 
     private final String user;
     private final PolicyReader reader;
     private final RowPolicies policies;
+    private final PolicyEvaluator evaluator;
     private final @Nullable Role role;
     private final String host;
     private final TopicRules rules;
@@ -40,7 +51,9 @@ public final class UserRights {
             String host,
             TopicRules rules,
             boolean isOwnBroker,
-            RowPolicies policies) {
+            RowPolicies policies,
+            PolicyEvaluator evaluator) {
+        this.evaluator = evaluator;
         this.reader = reader;
         this.policies = policies;
         this.user = Objects.requireNonNullElse(reader.user(), "The token");
@@ -51,8 +64,15 @@ public final class UserRights {
     }
 
     /** A token has no rights besides those that policies give it. */
-    public static UserRights ofToken(Claims claims, RowPolicies policies) {
-        return new UserRights(new PolicyReader(null, claims), null, "", new TopicRules(List.of()), true, policies);
+    public static UserRights ofToken(Claims claims, ServedTables tables) {
+        return new UserRights(
+                PolicyReader.ofToken(claims.values()),
+                null,
+                "",
+                new TopicRules(List.of()),
+                true,
+                tables.policies(),
+                tables.policyEvaluator());
     }
 
     public String user() {
@@ -96,15 +116,24 @@ public final class UserRights {
 
     /** For routes that can filter: the rows that the client may read; null if it may not read the table. */
     public @Nullable RowCondition rowsOf(TableDescriptor table) {
-        List<RowPolicy> own = policies.byTable().get(table.name());
-        if (own == null) {
-            return mayRead(table) ? RowCondition.ALL : null;
+        List<RowPolicy> own = policiesOf(table);
+        if (own == null || own.isEmpty()) {
+            return own == null ? null : RowCondition.ALL;
         }
-        return reader.claims() != null
-                        || isGranted(AclOperation.READ, table.topic())
-                        || isOpenOnOtherBroker(table.topic())
-                ? reader.rowsOf(table, own)
-                : null;
+        PermittedRows rows = evaluator.rowsOf(table, reader);
+        return rows == null ? null : RowCondition.of(rows);
+    }
+
+    /** The policies under which the client reads a table: none if it gets all rows, and null if it may not read the table. It evaluates nothing. */
+    public @Nullable List<RowPolicy> policiesOf(TableDescriptor table) {
+        List<RowPolicy> own = policies.of(table.name(), reader);
+        if (own == null) {
+            return mayRead(table) ? List.of() : null;
+        }
+        boolean isGranted = reader.user() == null
+                || isGranted(AclOperation.READ, table.topic())
+                || isOpenOnOtherBroker(table.topic());
+        return isGranted && !own.stream().allMatch(RowPolicy::restrictive) ? own : null;
     }
 
     /** Why a table that {@link #hasPolicies} may be refused. */

@@ -83,7 +83,7 @@ final class SessionValues {
                         ? List.of("select", "insert", "update", "delete")
                         : List.of("select");
                 tables.put(name, Map.of("rows", table.size(), "rights", rights));
-            } else if (user.rowsOf(table.descriptor()) != null) {
+            } else if (user.policiesOf(table.descriptor()) != null) {
                 tables.put(name, Map.of("rights", List.of("select")));
             }
         });

@@ -23,6 +23,12 @@ final class Frame {
         this.environment = environment;
     }
 
+    /** For another run, which keeps the values that are the same for all rows. */
+    void renew() {
+        rowsLeft = MAX_ROWS;
+        bytesLeft = MAX_BYTES;
+    }
+
     long rowsLeft() {
         return rowsLeft;
     }

@@ -29,4 +29,9 @@ public record ReadEnvironment(
                 throw new IllegalStateException("No session reads " + table.name());
             },
             () -> {});
+
+    /** For a plan whose tables the caller opens. */
+    static ReadEnvironment of(SessionCaller session) {
+        return new ReadEnvironment(List.of(), session, NONE.tables, () -> {});
+    }
 }

@@ -52,6 +52,16 @@ final class ScanColumns {
     private record Read(int register, LogicalType type, Attribute stored) {}
 
     ScanColumns(ScanNode scan, TableDescriptor table, List<Index> indexes, IntUnaryOperator registerOfId) {
+        this(scan, table, indexes, registerOfId, true);
+    }
+
+    /** @param isStrict false if a filter takes a value that does not fit its type for NULL */
+    ScanColumns(
+            ScanNode scan,
+            TableDescriptor table,
+            List<Index> indexes,
+            IntUnaryOperator registerOfId,
+            boolean isStrict) {
         this.table = table;
         this.indexes = indexes;
         List<TableColumn> stored = table.storedColumns();
@@ -66,7 +76,9 @@ final class ScanColumns {
                             column.type(),
                             Attribute.column(
                                     position, ValueType.of(stored.get(position).type()), () -> {
-                                        throw invalid(position);
+                                        if (isStrict) {
+                                            throw invalid(position);
+                                        }
                                     })));
         }
     }

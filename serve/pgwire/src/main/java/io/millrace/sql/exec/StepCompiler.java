@@ -27,6 +27,7 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.plan.ReadCatalog;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -34,8 +35,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.ArrayType;
+import org.jspecify.annotations.Nullable;
 
 /** Compiles a tree of a logical plan. Each reader of a shared result computes it for itself, with registers of its own. */
 final class StepCompiler {
@@ -48,6 +51,14 @@ final class StepCompiler {
     private final IdentityHashMap<LogicalNode, Integer> accessRegisters = new IdentityHashMap<>();
     private final IdentityHashMap<LogicalNode, StepCompiler> definitions = new IdentityHashMap<>();
 
+    /** Gives the rows of some nodes in another way. */
+    @FunctionalInterface
+    interface Substitute {
+        /** Null if the node is to be compiled. */
+        @Nullable
+        Step of(LogicalNode node, Supplier<int[]> registers, Demand demand);
+    }
+
     /** What all trees of a plan have in common. */
     static final class Shared {
         final TermCompiler terms = new TermCompiler();
@@ -56,6 +67,10 @@ final class StepCompiler {
         final Map<Integer, TableDescriptor> scanned = new LinkedHashMap<>();
 
         final ReadTables tables;
+        /** The name that each of those scans has in the plan. */
+        final Map<Integer, String> scanNames = new HashMap<>();
+
+        Substitute substitute = (node, registers, demand) -> null;
         boolean repeatsInputs;
         boolean isVolatile;
         boolean changesSession;
@@ -96,7 +111,10 @@ final class StepCompiler {
             shared.isVolatile |= TermCompiler.isVolatile(value);
             shared.changesSession |= TermCompiler.changesSession(value);
         }
-        if (node instanceof ScanNode scan) {
+        Step given = shared.substitute.of(node, () -> registers(node.columns()), demand);
+        if (given != null) {
+            return given;
+        } else if (node instanceof ScanNode scan) {
             return scan(scan, demand);
         } else if (node instanceof FilterNode filter) {
             Expression condition = resolve(filter.condition());
@@ -147,6 +165,7 @@ final class StepCompiler {
                 shared.tables.of(scan).orElseThrow(() -> new NotDirectException("a source or a view"));
         int access = accessRegisters.computeIfAbsent(scan, first -> terms.newRegister());
         shared.scanned.put(access, table.descriptor());
+        shared.scanNames.put(access, ReadCatalog.nameOf(scan));
         return ScanStep.of(
                 new ScanColumns(scan, table.descriptor(), table.indexes(), this::register),
                 table.size(),
@@ -302,7 +321,7 @@ final class StepCompiler {
                 .reaching(Collections.max(map(inputs, Step::reach)));
     }
 
-    private static Step leaf(String name, Step.Producer producer) {
+    static Step leaf(String name, Step.Producer producer) {
         return new Step(producer, (frame, withCounts) -> name, List.of(), ScanCondition.Reach.ONE_ROW, 0);
     }
 

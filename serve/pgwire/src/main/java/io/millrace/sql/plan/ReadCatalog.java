@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What one binding of a client's query can name: the served tables, and the definitions of the project. */
 public final class ReadCatalog implements Catalog {
+    private static final String AS_OWNER = "$owner ";
+
     private final PlanningContext context =
             new PlanningContext(new Configuration(), (one, other, settings) -> ConstantEvaluator.Comparison.UNKNOWN);
     private final NamedQueries namedQueries = NamedQueries.withoutCopies(context);
@@ -53,6 +55,7 @@ public final class ReadCatalog implements Catalog {
     private final ZonedDateTime now;
     private ProjectRelations.@Nullable Computed computed;
     private boolean hasGivenClock;
+    private boolean isPolicy;
     private boolean readsUnknownKeysAsText;
 
     /** @param now the start of the transaction, in the session's time zone */
@@ -83,6 +86,11 @@ public final class ReadCatalog implements Catalog {
         return Objects.requireNonNull(scan.source().table().identifier()).getObjectName();
     }
 
+    /** Whether one of the names that are {@link #read} is that of a table in a {@code SECURITY DEFINER} function of a policy. */
+    public static boolean isReadAsOwner(String name) {
+        return name.startsWith(AS_OWNER);
+    }
+
     /** Whether the time is a constant of the plan. */
     public boolean hasGivenClock() {
         return hasGivenClock;
@@ -93,9 +101,18 @@ public final class ReadCatalog implements Catalog {
         readsUnknownKeysAsText = true;
     }
 
+    public void bindPolicy() {
+        isPolicy = true;
+    }
+
+    @Override
+    public boolean isPolicy() {
+        return isPolicy;
+    }
+
     private LogicalType typeOf(TableDescriptor table, TableColumn column) {
-        boolean isText = readsUnknownKeysAsText
-                && table.primaryKey().contains(column.name())
+        boolean isText = (isPolicy
+                        || (readsUnknownKeysAsText && table.primaryKey().contains(column.name())))
                 && column.textType()
                         .filter(type -> type.family() == TextType.Family.OPAQUE
                                 || (type.family() == TextType.Family.ENUM

@@ -121,7 +121,7 @@ final class PreparedGrant implements Prepared {
 
     private void warnOfRemainingRights(BrokerAcls acls, Access access, TableDescriptor described) {
         for (String reader : readers) {
-            if (acls.of(access, reader, editor.address()).rowsOf(described) != null) {
+            if (acls.of(access, reader, editor.address()).policiesOf(described) != null) {
                 session.warn(reader + " can still read " + described.name()
                         + ": as an operator, through PUBLIC, or by another ACL.");
             }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,13 @@ public final class SqlTable {
     /** See {@link TableRights#rowsOf}. */
     RowCondition visibleRows() {
         return rights.rowsOf(served.descriptor());
+    }
+
+    /** Whether the session still reads under the same policies. Fails if it may no longer read the table. */
+    boolean hasPoliciesOf(RowCondition visible) {
+        return visible.policies()
+                .equals(Objects.requireNonNullElseGet(rights.now().policiesOf(served.descriptor()), () -> visibleRows()
+                        .policies()));
     }
 
     /** Waits for a table that is being loaded, and fails if it cannot be read. */

@@ -296,6 +296,6 @@ public final class SubscribeSyntax {
                             ? texts.stream().map(Token::name).collect(Collectors.joining(","))
                             : texts.get(0)));
         }
-        return new ChangeFilter(table.served(), visible.and(RowCondition.of(filters)), List.of());
+        return new ChangeFilter(table.served(), visible.and(filters), List.of());
     }
 }

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +49,8 @@ public final class Subscription implements Rows {
     private Iterator<StoredRow> snapshot = Collections.emptyIterator();
     private @Nullable Long snapshotEpoch;
     private @Nullable Change ahead;
+    private @Nullable Waiting taken;
+    private Iterator<TableChange> ofPolicies = Collections.emptyIterator();
     private long checkedNanos = System.nanoTime();
     private List<String> reported = List.of();
     private volatile boolean isTooSlow;
@@ -170,23 +173,34 @@ public final class Subscription implements Rows {
         }
         for (int left = Math.max(1, waiting.size()); ahead == null && left > 0; left--) {
             snapshot = Collections.emptyIterator(); // lets its rows go
-            Waiting next = poll(waitMillis);
-            if (next == null) {
-                break;
+            if (!ofPolicies.hasNext()) {
+                taken = taken != null ? taken : poll(waitMillis);
+                if (taken != null) {
+                    awaitCommit(taken.change());
+                }
+                ofPolicies = filter.followPolicies(() -> Optional.ofNullable(taken != null ? taken : waiting.peek())
+                        .map(Waiting::change)
+                        .orElse(null));
             }
-            awaitCommit(next.change());
-            waitingBytes.addAndGet(-bytes(next.change()));
-            TableChange change = filter.apply(next.change());
-            if (change != null) {
-                StoredRow affected = change.affected();
-                ahead = new Change(
-                        next.epoch(),
-                        change.operation().word(),
-                        json(change),
-                        affected == null ? null : affected.opaqueKey());
+            Waiting next = taken;
+            if (ofPolicies.hasNext()) {
+                ahead = shown(next == null ? served.epoch() : next.epoch(), ofPolicies.next());
+            } else if (next == null) {
+                break;
+            } else {
+                taken = null;
+                waitingBytes.addAndGet(-bytes(next.change()));
+                TableChange change = filter.apply(next.change());
+                ahead = change == null ? null : shown(next.epoch(), change);
             }
         }
         return ahead != null;
+    }
+
+    private static Change shown(@Nullable Long epoch, TableChange change) {
+        StoredRow affected = change.affected();
+        return new Change(
+                epoch, change.operation().word(), json(change), affected == null ? null : affected.opaqueKey());
     }
 
     /** A change waits for its commit to end, unless too many could pile up meanwhile. */
@@ -227,7 +241,7 @@ public final class Subscription implements Rows {
                     "table \"" + served.descriptor().name() + "\" was removed or rebuilt, or has other columns now",
                     "Subscribe again.");
         }
-        if (!visible.equals(request.table().visibleRows())) {
+        if (!request.table().hasPoliciesOf(visible)) {
             throw new SqlFailure(
                     SqlState.TABLE_CHANGED,
                     "the policies of table \"" + served.descriptor().name() + "\" have changed",

@@ -5,6 +5,7 @@ import io.millrace.serve.store.RowCursor;
 import io.millrace.serve.store.RowSnapshot;
 import io.millrace.serve.store.Search;
 import io.millrace.serve.store.Selection;
+import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.TableMoment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,13 @@ public final class TableAccess {
 
     /** Fails unless the client may read the table, and the table is loaded. */
     public TableAccess(TableMoment table, TableRights rights, Overlay.Provider overlays) {
+        this(table, rights.rowsOf(table.descriptor()), overlays);
+    }
+
+    public TableAccess(TableMoment table, RowCondition rows, Overlay.Provider overlays) {
         this.table = table;
         this.overlays = overlays;
-        this.visible = table.restriction(rights.rowsOf(table.descriptor()));
+        this.visible = table.restriction(rows);
         SqlTable.requireReadable(table.descriptor().name(), table.state(), table.isSettled());
     }
 

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -40,6 +41,22 @@ public record Restriction(List<Conjunction> alternatives) {
                 }
             }
             return true;
+        }
+
+        /** By position, the columns of which only some cells pass, none of them NULL. */
+        public Map<Integer, List<Object>> listedCells() {
+            Map<Integer, List<Object>> listed = new LinkedHashMap<>();
+            domains.forEach((attribute, domain) -> {
+                if (attribute.column() >= 0 && domain.isList() && !domain.contains(null)) {
+                    listed.put(
+                            attribute.column(),
+                            domain.ranges().stream()
+                                    .map(range ->
+                                            Objects.requireNonNull(range.low().cell()))
+                                    .toList());
+                }
+            });
+            return listed;
         }
 
         private boolean isAll() {

@@ -12,6 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterators;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -29,16 +31,24 @@ public final class ChangeFilter {
 
     private final TableDescriptor table;
     private final ServedTable served;
-    private final RowCondition condition;
-    private final Predicate<byte[]> matcher;
+
     private final List<String> columns;
     private final RowFields keyFields;
     private final RowFields shownFields;
     private final boolean remembersKeys;
     private final Set<List<@Nullable String>> selected = new HashSet<>();
 
-    /** It gets all changes until the keys of the snapshot are known; then this is null. */
-    private TableChange.@Nullable Listener starting;
+    private volatile RowCondition condition;
+    private Predicate<byte[]> matcher;
+    private TableChange.@Nullable Listener listener;
+
+    /** Whether the listener gets all changes, because the router does not know the selected keys yet. */
+    private boolean needsNarrowing;
+
+    private @Nullable Switch pending;
+
+    /** The policies give other rows from a moment on. Earlier changes have to pass both conditions. */
+    private record Switch(TableMoment moment, RowCondition before) {}
 
     /** @param columns empty for all */
     public ChangeFilter(ServedTable served, RowCondition condition, List<String> columns) {
@@ -54,7 +64,8 @@ public final class ChangeFilter {
 
     /** Like {@link ServedTable#listen(TableChange.Listener, long)}, but the listener may be spared changes that mean nothing for the selection. */
     public ServedTable.Snapshot listen(TableChange.Listener listener, long known) {
-        starting = listener;
+        this.listener = listener;
+        needsNarrowing = true;
         return served.listen(listener, known, condition);
     }
 
@@ -65,7 +76,7 @@ public final class ChangeFilter {
      * @throws QueryException while they are read, if there are too many to remember
      */
     public Iterator<StoredRow> snapshot(TableMoment moment) {
-        if (condition.isAll()) {
+        if (condition.isAll() && !remembersKeys) {
             return moment.rows().iterator();
         }
         TableMoment candidates = moment.where(condition);
@@ -90,11 +101,80 @@ public final class ChangeFilter {
         }
     }
 
+    /**
+     * Follows what the policies depend on, such as a table of members. Call it after the snapshot: before each change is applied, and now and then.
+     *
+     * @param next gives the oldest change that has not been applied, if any
+     * @return the rows that the reader loses and gains before that change. An append-only table has no deletions.
+     */
+    public Iterator<TableChange> followPolicies(Supplier<@Nullable TableChange> next) {
+        PermittedRows before = condition.permitted();
+        PermittedRows now = before == null ? null : before.refreshed();
+        if (before != null && now != null && !now.equals(before)) {
+            RowCondition earlier = condition;
+            condition = new RowCondition(condition.alternatives(), now);
+            if (!now.isSameAs(before)) {
+                beginSwitch(earlier);
+            }
+        }
+        Switch due = pending;
+        TableChange waiting = due == null ? null : next.get();
+        return due == null || (waiting != null && waiting.sequence() <= due.moment.sequence())
+                ? Collections.emptyIterator()
+                : finishSwitch(due);
+    }
+
+    /** Whether {@link #followPolicies} is due. For any thread. */
+    public boolean isOutdated() {
+        PermittedRows permitted = condition.permitted();
+        return permitted != null && permitted.isOutdated();
+    }
+
+    private void beginSwitch(RowCondition earlier) {
+        if (table.appendOnly() ? pending != null : !remembersKeys) {
+            throw new QueryException("This client's rights to the table have changed.", "Start again with a snapshot.");
+        }
+        TableMoment moment = served.listen(Objects.requireNonNull(listener), Long.MAX_VALUE, condition)
+                .moment();
+        pending = new Switch(moment, pending == null ? earlier : pending.before);
+        matcher = pending.before.matcher(served.types()).and(condition.matcher(served.types()));
+        needsNarrowing = true;
+    }
+
+    private Iterator<TableChange> finishSwitch(Switch due) {
+        pending = null;
+        matcher = condition.matcher(served.types());
+        Predicate<byte[]> had = due.before.matcher(served.types());
+        long sequence = due.moment.sequence();
+        Stream<TableChange> lost = table.appendOnly()
+                ? Stream.empty()
+                : due.moment.where(due.before).rows().stream()
+                        .filter(row -> !matcher.test(row.json())
+                                && selected.remove(keyOf(keyFields, row.opaqueKey(), row.json())))
+                        .map(row -> deletion(insertion(sequence, row)));
+        Stream<TableChange> gained = due.moment.where(condition).recent().rows().stream()
+                .filter(row -> table.appendOnly()
+                        ? !had.test(row.json())
+                        : remember(keyOf(keyFields, row.opaqueKey(), row.json())))
+                .map(row -> insertion(sequence, row));
+        return Stream.concat(lost, gained).iterator();
+    }
+
+    private TableChange insertion(long sequence, StoredRow row) {
+        return new TableChange(
+                sequence,
+                TableChange.Operation.INSERT,
+                table.appendOnly() ? null : served.keyOf(row),
+                row.json(),
+                System.currentTimeMillis(),
+                table.hasHiddenKey() ? row : null);
+    }
+
     /** What a change means for the selection; null if nothing. Its row has all columns. */
     public @Nullable TableChange apply(TableChange change) {
-        if (starting != null) {
-            served.narrow(starting, selected);
-            starting = null;
+        if (needsNarrowing && pending == null) {
+            served.narrow(Objects.requireNonNull(listener), selected);
+            needsNarrowing = false;
         }
         if (!remembersKeys) {
             byte[] known = change.row() != null ? change.row() : change.key();

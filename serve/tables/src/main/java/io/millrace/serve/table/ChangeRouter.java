@@ -1,6 +1,6 @@
 package io.millrace.serve.table;
 
-import io.millrace.base.RowPolicy;
+import io.millrace.serve.store.Restriction;
 import io.millrace.serve.store.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,13 +90,18 @@ final class ChangeRouter {
 
     /** The listener gets all changes until {@link #narrow}. */
     void add(TableChange.Listener listener, RowCondition condition) {
+        remove(listener);
         ofAllChanges.add(listener);
         List<Route> routes = new ArrayList<>();
-        for (List<RowFilter> filters : condition.alternatives()) {
-            routes.addAll(routes(filters));
-            if (routes.size() > MAX_KEYS
-                    || routes.get(routes.size() - 1).columns().isEmpty()) {
-                return;
+        PermittedRows permitted = condition.permitted();
+        for (Restriction.Conjunction ofPolicies :
+                (permitted == null ? Restriction.ALL : permitted.candidates()).alternatives()) {
+            for (List<RowFilter> filters : condition.alternatives()) {
+                routes.addAll(routes(ofPolicies, filters));
+                if (routes.size() > MAX_KEYS
+                        || routes.get(routes.size() - 1).columns().isEmpty()) {
+                    return;
+                }
             }
         }
         Routed added = new Routed(listener, routes, !table.appendOnly() && !condition.isDecidedByKey(table));
@@ -108,20 +114,27 @@ final class ChangeRouter {
         }
     }
 
-    private static List<Route> routes(List<RowFilter> filters) {
+    private List<Route> routes(Restriction.Conjunction ofPolicies, List<RowFilter> filters) {
+        List<Map.Entry<TableColumn, List<Object>>> lists = new ArrayList<>();
+        filters.forEach(filter -> lists.add(Map.entry(
+                filter.column(), filter.cells(ValueType.of(filter.column().type())))));
+        ofPolicies
+                .listedCells()
+                .forEach((position, cells) ->
+                        lists.add(Map.entry(table.storedColumns().get(position), cells)));
+        lists.sort(Comparator.comparing(list -> list.getKey().name()));
         List<TableColumn> columns = new ArrayList<>();
         List<List<Object>> combinations = List.of(List.of());
-        for (RowFilter filter : filters.stream()
-                .sorted(Comparator.comparing(each -> each.column().name()))
-                .toList()) {
-            List<Object> cells = filter.cells(ValueType.of(filter.column().type()));
+        for (Map.Entry<TableColumn, List<Object>> list : lists) {
+            List<Object> cells = list.getValue();
             if (!cells.isEmpty()
-                    && !columns.contains(filter.column())
+                    && !columns.contains(list.getKey())
                     && (long) cells.size() * combinations.size() <= MAX_KEYS) {
-                columns.add(filter.column());
-                combinations = RowPolicy.and(
-                        combinations,
-                        cells.stream().map(cell -> List.<Object>of(cell)).toList());
+                columns.add(list.getKey());
+                combinations = combinations.stream()
+                        .flatMap(first -> cells.stream().map(cell -> Stream.concat(first.stream(), Stream.of(cell))
+                                .toList()))
+                        .toList();
             }
         }
         return combinations.stream().map(cells -> new Route(columns, cells)).toList();

@@ -35,6 +35,14 @@ public record RowPolicies(
         return new RowPolicies(tables, newTopics, problems, heldBack);
     }
 
+    /** Those that are meant for a reader; null if the table has no row-level security. */
+    public @Nullable List<RowPolicy> of(String table, PolicyReader reader) {
+        List<RowPolicy> all = byTable.get(table);
+        return all == null
+                ? null
+                : all.stream().filter(policy -> policy.appliesTo(reader.user())).toList();
+    }
+
     public RowPolicies withProblem(String problem) {
         return new RowPolicies(
                 byTable,

@@ -45,6 +45,7 @@ public final class ServedTables {
     private volatile Map<String, String> heldWriters = Map.of();
 
     private volatile RowPolicies policies = RowPolicies.NONE;
+    private volatile PolicyEvaluator policyEvaluator = PolicyEvaluator.NONE;
     private volatile ColumnTypes types = ColumnTypes.DEFAULT;
     private volatile Map<String, List<ServedIndex>> createdIndexes = Map.of();
     private TableIndexes.Compiler indexCompiler = TableIndexes.Compiler.COLUMNS;
@@ -156,6 +157,12 @@ public final class ServedTables {
                         .pendingWriter(table)
                         .map(writer -> new TableState(TableState.Word.PENDING, own.sinceMillis(), writer, null))
                         .orElse(own);
+    }
+
+    /** Whether a table lacks its rows, because it is being rewritten or its pipeline has not run yet. */
+    public boolean isIncomplete(TableMoment table) {
+        return withheld.containsKey(table.descriptor().name())
+                || state(table.descriptor(), table.state()).word() == TableState.Word.PENDING;
     }
 
     /** See {@link ReadPoints#staleness}. */
@@ -344,6 +351,14 @@ public final class ServedTables {
     /** Done when a table has all that is committed to its topic now. */
     public CompletableFuture<Void> current(TableDescriptor table) {
         return topics.current(List.of(table.topic()));
+    }
+
+    public PolicyEvaluator policyEvaluator() {
+        return policyEvaluator;
+    }
+
+    public void setPolicyEvaluator(PolicyEvaluator evaluator) {
+        policyEvaluator = evaluator;
     }
 
     public RowPolicies policies() {

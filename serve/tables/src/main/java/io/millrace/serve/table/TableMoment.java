@@ -191,11 +191,22 @@ public final class TableMoment {
 
     /** A condition in terms of its {@link #columns}. */
     public Restriction restriction(RowCondition condition) {
-        return condition.isAll()
-                ? Restriction.ALL
-                : Restriction.anyOf(condition.alternatives().stream()
-                        .map(filters -> RowFilter.allOf(filters, rows.layout(), table.types()))
-                        .toList());
+        if (condition.isAll()) {
+            return Restriction.ALL;
+        }
+        Restriction filtered = Restriction.anyOf(condition.alternatives().stream()
+                .map(filters -> RowFilter.allOf(filters, rows.layout(), table.types()))
+                .toList());
+        PermittedRows permitted = condition.permitted();
+        if (permitted != null && !permitted.table().equals(descriptor())) {
+            throw new QueryException("Table '" + descriptor().name() + "' has just been replaced.", "Try again.");
+        }
+        return permitted == null
+                ? filtered
+                : permitted
+                        .candidates()
+                        .and(Restriction.of(row -> permitted.test(row::cell)))
+                        .and(filtered);
     }
 
     private RowCursor cursor(RowCondition condition) {

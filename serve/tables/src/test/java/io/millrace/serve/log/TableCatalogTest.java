@@ -32,8 +32,8 @@ class TableCatalogTest {
     @Test
     void storedPoliciesAreReadOrCloseTheTable() throws IOException {
         TableDescriptor table = TableDescriptor.appendOnly("t", List.of(new TableColumn("customer", "INT")), "t");
-        assertThat(TableCatalog.entry(table, read(STORED)).value())
-                .containsIgnoringWhitespaces(STORED.substring(1, STORED.length() - 1));
+        assertThat(read(STORED).get(0).condition().using()).isEqualTo("\"customer\" = (auth.jwt() -> 'sub' #>> '{}')");
+        assertThat(read(TableCatalog.entry(table, read(STORED)).value())).isEqualTo(read(STORED));
         assertThat(read(TableCatalog.entry(table, null).value())).isNull();
         assertThat(read(STORED.replace("EQ", "FUTURE"))).isEmpty();
     }

@@ -113,4 +113,9 @@ public interface Catalog {
 
     /** Called if a statement has other rows than an earlier release gave it. */
     default void noteCorrection(PlanCorrection correction) {}
+
+    /** Whether the read is the condition of a row policy, which can ask for its reader's claims. */
+    default boolean isPolicy() {
+        return false;
+    }
 }

@@ -1,9 +1,11 @@
 package io.millrace.planner.postgres.syntax;
 
 import io.millrace.base.RowPolicy;
+import io.millrace.base.SearchPath;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +22,8 @@ public record PolicyStatement(
         String name,
         boolean isConditional,
         @Nullable RowPolicy policy) {
-    private static final Pattern START =
-            Pattern.compile("(?is)(create|alter|drop) policy .*|alter table [^,]* (en|dis)able row level security");
+    private static final Pattern START = Pattern.compile(
+            "(?is)(create|alter|drop) policy .*|alter table [^,]* (enable|disable|force) row level security");
     private static final String READS_ONLY = "Policies filter reads. Only operators can write a table that has one.";
 
     public enum Action {
@@ -54,19 +56,38 @@ public record PolicyStatement(
         in.expect("on");
         List<String> table = in.path();
         boolean isRestrictive = !in.accept("as", "permissive") && in.accept("as", "restrictive");
-        if (!in.accept("for", "select") && !in.accept("for", "all")) {
+        boolean isSelectOnly = in.accept("for", "select");
+        if (!isSelectOnly && !in.accept("for", "all")) {
             in.refuse("for", "A policy for writes", READS_ONLY);
         }
         List<String> roles = in.accept("to") ? in.list(in::identifier) : List.of(RowPolicy.PUBLIC);
-        in.expect("using");
-        Expr condition = in.inParentheses(new QueryParser(in).expressions()::expression);
-        in.refuse("with", "WITH CHECK", READS_ONLY);
+        if (!in.is("with", "check")) {
+            in.expect("using");
+        }
+        // Without USING, a policy neither gives nor withholds a row.
+        String using = in.is("with") ? String.valueOf(isRestrictive) : condition(in);
+        String check = !isSelectOnly && in.accept("with", "check") ? condition(in) : "";
         return new PolicyStatement(
                 Action.CREATE,
                 table,
                 name,
                 false,
-                new RowPolicy(name, isRestrictive, roles, PolicyCondition.of(condition, false)));
+                new RowPolicy(
+                        name,
+                        isRestrictive,
+                        roles,
+                        new RowPolicy.Condition(using, SearchPath.DEFAULT, isSelectOnly, check)));
+    }
+
+    private static String condition(Tokens in) {
+        return in.inParentheses(() -> {
+            int first = in.position();
+            var unused = new QueryParser(in).expressions().expression();
+            return new Clause(IntStream.range(first - in.position(), 0)
+                            .mapToObj(in::peek)
+                            .toList())
+                    .sql();
+        });
     }
 
     private static PolicyStatement drop(Tokens in) {
@@ -82,7 +103,8 @@ public record PolicyStatement(
         in.expect("table");
         var unused = in.accept("only");
         List<String> table = in.path();
-        Action action = in.take().is("enable") ? Action.ENABLE : Action.DISABLE;
+        in.refuse("no", "NO FORCE", "Tables have no owners. Only operators bypass policies.");
+        Action action = in.take().is("disable") ? Action.DISABLE : Action.ENABLE;
         in.expect("row", "level", "security");
         return new PolicyStatement(action, table, "", action == Action.DISABLE, null);
     }
