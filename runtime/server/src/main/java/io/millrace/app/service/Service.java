@@ -267,7 +267,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                 .ifPresent(log -> log.keepEveryChange(
                         topic -> startup.remaining() != null || factory.graph().isRead(topic)));
         if (waitsForApply) {
-            factory.changes().waitForApply();
+            factory.lifecycle().waitForApply();
         }
 
         KafkaCatalogLog log = new KafkaCatalogLog(

@@ -28,6 +28,14 @@ public final class CatalogStore implements AutoCloseable {
 
     private int entriesUntilSnapshot;
 
+    /** A store with these entries, whose changes stay in memory. */
+    public static CatalogStore copyOf(List<byte[]> entries) {
+        CatalogStore copy = new CatalogStore();
+        copy.image = CatalogEntry.replay(entries);
+        copy.lastRevision = copy.image.revision();
+        return copy;
+    }
+
     /** Makes this process the catalog's only writer. */
     public synchronized void open(CatalogLog newLog) {
         log = newLog;

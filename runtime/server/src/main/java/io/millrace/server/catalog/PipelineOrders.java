@@ -13,6 +13,8 @@ public record PipelineOrders(Set<Flag> flags, @Nullable Choice choice) {
         STOPPED,
         /** A decision about a table that it reads allows it to restart from scratch. */
         MAY_RESTART,
+        /** Its restart from scratch has been decided, so neither its next start nor the readers of its tables ask again. */
+        RESTARTS,
         /** Its state was dropped, and it takes no other in its place. */
         STARTS_EMPTY,
         /** It resumes from state that is older than what its sinks have. */

@@ -4,18 +4,17 @@ import io.millrace.app.pipeline.Removal;
 import io.millrace.app.pipeline.RemovedStates;
 import io.millrace.app.pipeline.StoredVersions;
 import io.millrace.app.pipeline.StoredVersions.Version;
-import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.plan.OnChange;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.SqlError;
+import io.millrace.server.decision.StartFacts;
 import io.millrace.server.project.ProjectPlans;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,13 +59,11 @@ public final class DroppedState {
                 .toList();
     }
 
-    /** Why a pipeline that has no predecessor waits; null if it can start. */
-    @Nullable
-    MillraceException obstacle(String pipeline, PlannedScript script, OnChange choice) {
-        if (choice == OnChange.REBUILD
-                || predecessors.current(pipeline).isPresent()
+    /** See {@link StartFacts#droppedHistory}; for a pipeline that has no predecessor. */
+    Optional<StartFacts.OtherPipeline> removedFor(String pipeline, PlannedScript script) {
+        if (predecessors.current(pipeline).isPresent()
                 || script.sinks().stream().noneMatch(PlannedTable::isServed)) {
-            return null;
+            return Optional.empty();
         }
         Set<String> seen = new HashSet<>();
         for (Version old : stored.all()) {
@@ -75,16 +72,10 @@ public final class DroppedState {
                     ? predecessors.historyOf(old).loss(script.sources())
                     : null;
             if (loss != null && added.stream().noneMatch(other -> !other.equals(pipeline) && continues(other, old))) {
-                return new MillraceException(
-                        ErrorCode.DATA,
-                        pipeline + " waits for a decision. The same edit has removed " + old.pipeline()
-                                + ", whose state includes events that " + pipeline + " would lack, because " + loss,
-                        "To keep that state, undo the edit, and change the name and the query one after the other. Or choose:\nmillrace apply "
-                                + pipeline + " --rebuild   computes it from the input that is left",
-                        null);
+                return Optional.of(new StartFacts.OtherPipeline(old.pipeline(), loss));
             }
         }
-        return null;
+        return Optional.empty();
     }
 
     /** The pipelines that came with the edit that removed a version, or would if the files were applied. */

@@ -3,11 +3,15 @@ package io.millrace.server.change;
 import io.millrace.app.pipeline.StoredVersions.Version;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicInfo;
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.change.RefillPlan;
+import io.millrace.plan.OnChange;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.server.change.Predecessors.Predecessor;
+import io.millrace.server.decision.EditFacts;
+import io.millrace.server.decision.Harms;
 import io.millrace.server.project.ProjectGraph;
 import java.util.List;
 import java.util.Objects;
@@ -29,21 +33,15 @@ public final class HistoryRule {
         this.context = context;
     }
 
-    /**
-     * What an edit or a rollback costs if the new version is rebuilt.
-     *
-     * @param onlyDropsState whether its only harm is that state which the new version does not use cannot be computed again
-     */
-    record OfEdit(Harms harms, boolean onlyDropsState) {}
-
-    OfEdit ofEdit(VersionChange change, Predecessors predecessors) {
+    /** What an edit or a rollback costs if the new version is rebuilt. */
+    EditFacts.Cost ofEdit(VersionChange change, Predecessors predecessors) {
         String pipeline = change.pipeline();
         try {
             // The tables of a split file start from the state that is dropped here.
             boolean isSplit = change.isExact() && predecessors.haveMoved(pipeline, change.old(), change.wanted());
             String dropped = isSplit ? null : change.droppedHistory();
             if (change.isExact() && dropped == null) {
-                return new OfEdit(Harms.NONE, false);
+                return new EditFacts.Cost(Harms.NONE, false);
             }
             String lost = lostHistory(
                     change,
@@ -51,10 +49,10 @@ public final class HistoryRule {
                     predecessors.current(pipeline).orElse(null),
                     predecessors.of(pipeline, change.wanted()));
             Harms harms = of(change, lost == null ? dropped : lost);
-            return new OfEdit(
+            return new EditFacts.Cost(
                     harms, lost == null && dropped != null && harms.others().isEmpty());
         } catch (BrokerException | MillraceException e) {
-            return new OfEdit(
+            return new EditFacts.Cost(
                     new Harms(null, List.of("rows might be lost; the sources cannot be checked: " + e.getMessage())),
                     false);
         }
@@ -106,6 +104,26 @@ public final class HistoryRule {
         return Harms.of(
                 context.appendOnly().lossBelow(tables),
                 resends ? Set.of() : context.appendOnly().logsBelow(tables));
+    }
+
+    /**
+     * Fails if the readers of a pipeline's tables could not be computed again without harm. They cannot keep their state afterwards, so this is
+     * the last moment at which the user has a choice.
+     */
+    public void requireResettable(String pipeline, PlannedScript script, boolean resends) {
+        Harms harms = forReaders(
+                script.sinks().stream().filter(PlannedTable::isServed).toList(), resends);
+        if (!harms.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    pipeline + " cannot be reset: the pipelines that read its tables would restart from scratch, and "
+                            + harms.describe(),
+                    harms.loss() == null
+                            ? "Add --resend to accept that."
+                            : "To accept the loss, put SET '" + OnChange.OPTION.key()
+                                    + "' = 'rebuild' into that pipeline's file.",
+                    null);
+        }
     }
 
     /** What it costs to compute these append-only tables of a script from the beginning for a rewind. */

@@ -13,6 +13,7 @@ import io.millrace.plan.RewindOptions;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.ChangeControl;
+import io.millrace.server.decision.Harms;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -39,6 +39,7 @@ public final class VersionChange implements RefillPlan.Tables {
     private final PlannedScript old;
     private final PlannedScript wanted;
     private final Set<String> maintained;
+    private final Set<String> inheritedLogs;
     private final boolean hasState;
     private final boolean isNative;
     private final @Nullable StateMapping mapping;
@@ -91,6 +92,7 @@ public final class VersionChange implements RefillPlan.Tables {
 
     /**
      * @param maintained the names of the tables that the new version defines by a query
+     * @param inheritedLogs those that it takes over from other pipelines
      * @param mappings is asked only if the old version has state
      */
     VersionChange(
@@ -99,8 +101,9 @@ public final class VersionChange implements RefillPlan.Tables {
             PlannedScript old,
             PlannedScript wanted,
             Set<String> maintained,
+            Set<String> inheritedLogs,
             Supplier<@Nullable StateMapping> mappings) {
-        this(context, pipeline, old, wanted, maintained, mappings, List.of());
+        this(context, pipeline, old, wanted, maintained, inheritedLogs, mappings, List.of());
     }
 
     private VersionChange(
@@ -109,6 +112,7 @@ public final class VersionChange implements RefillPlan.Tables {
             PlannedScript old,
             PlannedScript wanted,
             Set<String> maintained,
+            Set<String> inheritedLogs,
             Supplier<@Nullable StateMapping> mappings,
             List<RenamedTable> renamedSources) {
         this.renamedSources = renamedSources;
@@ -117,6 +121,7 @@ public final class VersionChange implements RefillPlan.Tables {
         this.old = old;
         this.wanted = wanted;
         this.maintained = maintained;
+        this.inheritedLogs = inheritedLogs;
         this.hasState = context.project().states().hasResumableState(pipeline, old, traits());
         boolean allowsNative = context.project().engine() != EngineChoice.FLINK;
         this.mapping = hasState && allowsNative ? mappings.get() : null;
@@ -125,6 +130,8 @@ public final class VersionChange implements RefillPlan.Tables {
         context.transitions().destinations(wanted).forEach(each -> kinds.put(each.table(), each.kind()));
         continued.addAll(context.transitions().continuedLogs(pipeline, wanted));
         this.returning = new TreeSet<>(context.transitions().returningLogs(pipeline, wanted));
+        continued.addAll(inheritedLogs);
+        returning.addAll(inheritedLogs);
         continued.removeIf(table -> !isLog(table) && (mapping == null || !mapping.isUnchanged(table)));
         renamedTables().stream()
                 .filter(table -> table.canBeCopied(context.history()))
@@ -146,7 +153,8 @@ public final class VersionChange implements RefillPlan.Tables {
 
     /** The same change for a version that reads some tables of the old one under new names. */
     VersionChange with(Renames.Match match) {
-        return new VersionChange(context, pipeline, old, wanted, maintained, match::mapping, match.sources());
+        return new VersionChange(
+                context, pipeline, old, wanted, maintained, inheritedLogs, match::mapping, match.sources());
     }
 
     boolean hasRenamedSources() {

@@ -74,7 +74,7 @@ public final class ProjectChanges implements ChangeControl {
     /** What the files in a folder would change in a project that does not run. */
     public static ChangePlan plan(
             PipelineRuntime runtime, Project project, RemotePipelines elsewhere, Path files, boolean comparesRows) {
-        return new ChangePlanner(runtime, project, elsewhere, ChangePlanner.Server.none())
+        return new ChangePlanner(runtime, project, elsewhere, ChangePlanner.Server.stopped(project))
                 .plan(files, comparesRows, null);
     }
 
@@ -99,7 +99,7 @@ public final class ProjectChanges implements ChangeControl {
                         elsewhere,
                         new ChangePlanner.Server(
                                 factory.graph().shownVersions(),
-                                factory.restarts().causes(),
+                                factory.lifecycle().inputChanges(),
                                 factory.catalog()))
                 .plan(files, comparesRows, factory.starts()::awaitSnapshot);
     }
@@ -146,7 +146,7 @@ public final class ProjectChanges implements ChangeControl {
                 factory.starts().forget(name);
                 PipelineRewind ready = Objects.requireNonNull(prepared.get());
                 ready.run();
-                factory.restarts().acceptForReadersOf(ready.resentTables());
+                factory.acceptForReadersOf(ready.resentTables());
             };
             return supervisor.change(prepare, rewind, name + " was rewound.");
         });

@@ -11,7 +11,6 @@ import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.OptionMeaning;
 import io.millrace.engine.recovery.InputProgress;
 import io.millrace.kafka.KafkaClients;
-import io.millrace.plan.OnChange;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedScript;
@@ -21,15 +20,16 @@ import io.millrace.serve.pipeline.ChangePlan;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.server.catalog.CatalogStore;
-import io.millrace.server.change.DroppedState;
-import io.millrace.server.change.InputRestarts;
+import io.millrace.server.catalog.storage.KafkaCatalogLog;
 import io.millrace.server.change.Predecessors;
-import io.millrace.server.change.Renames;
-import io.millrace.server.change.StartDecider;
-import io.millrace.server.change.StartDecision;
 import io.millrace.server.change.StateCheck;
+import io.millrace.server.change.StoredFacts;
 import io.millrace.server.change.VersionChange;
 import io.millrace.server.change.VersionChanges;
+import io.millrace.server.decision.Consent;
+import io.millrace.server.decision.StartDecider;
+import io.millrace.server.decision.StartDecision;
+import io.millrace.server.decision.VersionLifecycle;
 import io.millrace.server.editable.DefinitionCheck;
 import io.millrace.server.editable.EditableRenames;
 import io.millrace.server.project.Failures;
@@ -63,7 +63,7 @@ public final class ChangePlanner {
     private final VersionChange.Context context;
     private final Predecessors predecessors;
     private final VersionChanges changes;
-    private final StartDecider decider;
+    private final Server server;
     private final StateCheck stateCheck;
     private final Set<String> shown;
     private final TableOwners owners = new TableOwners();
@@ -78,11 +78,21 @@ public final class ChangePlanner {
      * What only a running server knows.
      *
      * @param versions by pipeline, what it has started; a pipeline that stores no state is known only from this
-     * @param inputChanges see {@link InputRestarts#causes}
+     * @param inputChanges see {@link VersionLifecycle#inputChanges}
      */
     public record Server(Map<String, PlannedScript> versions, Map<String, String> inputChanges, CatalogStore catalog) {
         public static Server none() {
             return new Server(Map.of(), Map.of(), new CatalogStore());
+        }
+
+        /** Reads the catalog without fencing its writer. */
+        public static Server stopped(Project project) {
+            try (KafkaCatalogLog log = new KafkaCatalogLog(
+                    project.bootstrapServers(),
+                    project.ownsLog(),
+                    project.states().root().resolveSibling(""))) {
+                return new Server(Map.of(), Map.of(), CatalogStore.copyOf(log.read()));
+            }
         }
     }
 
@@ -93,19 +103,9 @@ public final class ChangePlanner {
         StoredVersions stored = new StoredVersions(project.states());
         this.graph = new ProjectGraph(runtime.traits(), () -> Predecessors.currentVersions(stored, plans));
         this.context = VersionChange.Context.of(runtime, project, graph, plans);
-        Renames renames = new Renames(context, plans, stored);
-        this.predecessors = new Predecessors(context, plans, graph, stored, renames);
-        this.changes = new VersionChanges(context, predecessors, renames, server.catalog());
-        InputRestarts restarts = new InputRestarts(context, graph, server.catalog());
-        server.inputChanges().forEach(restarts::inputChanged);
-        this.decider = new StartDecider(
-                context,
-                plans,
-                server.catalog(),
-                predecessors,
-                changes,
-                new DroppedState(context, plans, stored, predecessors),
-                restarts);
+        this.changes = new VersionChanges(context, plans, graph, stored);
+        this.predecessors = changes.predecessors();
+        this.server = server;
         this.stateCheck = new StateCheck(runtime, project, server.catalog());
         this.shown = server.versions().keySet();
         current.putAll(server.versions());
@@ -213,7 +213,7 @@ public final class ChangePlanner {
         boolean hasState = old == null
                 ? !predecessors.of(name, script).isEmpty()
                 : project.states().hasProgress(name, old, context.runtime().traits());
-        return hasState || changes.choiceFor(name, script) == OnChange.REBUILD
+        return hasState || consent(name, script).acceptsEmptyStart()
                 ? List.of()
                 : context.transitions().deliveredToLogs(name, script);
     }
@@ -301,53 +301,64 @@ public final class ChangePlanner {
         boolean isUnchanged =
                 isUndone || states.has(name, script) || (old != null && states.computeTheSame(old, script));
         PlannedScript now = isUnchanged || states.folderOf(name).isEmpty() ? null : old;
-        StartDecider.Facts facts = decider.facts(
+        PlannedScript wanted = states.afterRollback(name, script);
+        StoredFacts facts = changes.facts(
                 name,
                 planned,
-                new PipelineStates.Versions(now, states.afterRollback(name, script), isUndone),
+                new PipelineStates.Versions(now, wanted, isUndone),
+                consent(name, wanted),
+                server.inputChanges().get(name),
                 stateDoubt);
         return isUnchanged && facts.doubt() == null && facts.inputChange() == null
                 ? Optional.empty()
-                : Optional.of(describe(name, script, decider.decide(facts), rows));
+                : Optional.of(describe(name, script, facts, rows));
+    }
+
+    private Consent consent(String name, PlannedScript script) {
+        return Consent.of(server.catalog().image().orders(name), script, project.states()::id, false);
     }
 
     private ChangePlan.Pipeline describe(
-            String name, PlannedScript script, StartDecision decision, @Nullable RowComparison rows) {
+            String name, PlannedScript script, StoredFacts facts, @Nullable RowComparison rows) {
         PlanParts parts = new PlanParts(context.history(), script);
+        StartDecision decision = StartDecider.decide(facts);
         if (decision instanceof StartDecision.Wait wait) {
-            return wait.change() == null
-                    ? waitingToStart(name, wait.reason(), parts)
-                    : describeEdit(name, wait.change(), new VersionChanges.Wait(wait.reason()), parts, rows);
-        } else if (decision instanceof StartDecision.Edit edit) {
-            return describeEdit(name, edit.change(), edit.verdict(), parts, rows);
-        } else if (decision instanceof StartDecision.Succeed succeed) {
-            return describeSuccessor(name, succeed.verdict(), parts);
-        } else if (decision instanceof StartDecision.Return back) {
+            return facts.isEdit() && facts.inputChange() == null && facts.doubt() == null
+                    ? describeEdit(name, facts.edit().change(), null, wait.reason(), parts, rows)
+                    : waitingToStart(name, wait.reason(), parts);
+        }
+        StartDecision.Way way = ((StartDecision.Go) decision).way();
+        VersionChanges.Verdict verdict = facts.verdict(way).orElse(null);
+        if (verdict instanceof VersionChanges.Inherit inherit) {
+            return describeSuccessor(name, inherit, parts);
+        } else if (verdict != null) {
+            return describeEdit(name, facts.edit().change(), verdict, null, parts, rows);
+        } else if (way == StartDecision.Way.RETURN) {
             return new ChangePlan.Pipeline(
                     name,
                     ChangePlan.Action.CONTINUE,
-                    "It replaces " + back.from().describe(name) + ".",
+                    "It replaces " + facts.predecessors().get(0).describe(name) + ".",
                     null,
-                    parts.continued(changes.compare(name, script, script, plans.maintainedBy(name))),
+                    parts.continued(facts.edit().change()),
                     List.of(),
                     List.of());
         }
         return new ChangePlan.Pipeline(
                 name,
                 current.containsKey(name) ? ChangePlan.Action.REBUILD : ChangePlan.Action.CREATE,
-                decision instanceof StartDecision.Restart restart
-                        ? "It restarts from scratch: " + restart.cause()
-                        : null,
+                way == StartDecision.Way.RESTART ? "It restarts from scratch: " + facts.inputChange() : null,
                 null,
                 parts.withoutState(Set.of(), false),
                 List.of(),
                 List.of());
     }
 
+    /** @param verdict null if it waits, for the reason given */
     private ChangePlan.Pipeline describeEdit(
             String name,
             VersionChange change,
-            VersionChanges.Verdict verdict,
+            VersionChanges.@Nullable Verdict verdict,
+            @Nullable MillraceException reason,
             PlanParts parts,
             @Nullable RowComparison rows) {
         PlannedScript script = change.wanted();
@@ -358,7 +369,7 @@ public final class ChangePlanner {
             return new ChangePlan.Pipeline(
                     name, ChangePlan.Action.CONTINUE, note, null, parts.continued(change), dependents, List.of());
         }
-        MillraceException reason = verdict instanceof VersionChanges.Wait wait ? wait.reason() : null;
+
         String message = reason == null ? null : reason.getMessage();
         if (verdict instanceof VersionChanges.Resume) {
             message = "This version has state of its own, and reads only what it has missed.";

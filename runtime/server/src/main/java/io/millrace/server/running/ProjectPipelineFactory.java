@@ -3,15 +3,11 @@ package io.millrace.server.running;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
-import io.millrace.app.pipeline.PipelineStarter;
 import io.millrace.app.pipeline.PipelineStates;
-import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.StoredVersions;
-import io.millrace.app.pipeline.WarmingRun;
-import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.run.Alignment;
 import io.millrace.kafka.ServedFormat;
@@ -24,22 +20,19 @@ import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.server.catalog.CatalogStore;
-import io.millrace.server.catalog.PipelineOrders;
 import io.millrace.server.catalog.PipelineOrders.Flag;
 import io.millrace.server.change.AppendOnlyTables;
 import io.millrace.server.change.DroppedState;
 import io.millrace.server.change.HeldVersions;
 import io.millrace.server.change.Inheritance;
-import io.millrace.server.change.InputRestarts;
 import io.millrace.server.change.Predecessors;
-import io.millrace.server.change.Predecessors.Predecessor;
-import io.millrace.server.change.RebuildHarms;
-import io.millrace.server.change.Renames;
-import io.millrace.server.change.StartDecider;
-import io.millrace.server.change.StartDecision;
 import io.millrace.server.change.StateCheck;
+import io.millrace.server.change.StoredFacts;
 import io.millrace.server.change.VersionChange;
 import io.millrace.server.change.VersionChanges;
+import io.millrace.server.decision.EditDecider;
+import io.millrace.server.decision.StartDecision;
+import io.millrace.server.decision.VersionLifecycle;
 import io.millrace.server.project.Notices;
 import io.millrace.server.project.OutdatedPlans;
 import io.millrace.server.project.Project;
@@ -58,7 +51,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -82,21 +74,16 @@ public final class ProjectPipelineFactory implements PipelineFactory {
     private final StateTransitions transitions;
     private final Predecessors predecessors;
     private final Inheritance inheritance;
-    private final InputRestarts restarts;
-    private final Renames renames;
-    private final DroppedState droppedState;
+
     private final HeldVersions held;
     private final OutdatedPlans outdated;
     private final ProjectTopics topics;
     private final VersionChanges changes;
-    private final StartDecider decider;
+    private final StoredPipelines pipelines;
+    private final VersionLifecycle<StoredFacts> lifecycle;
     private final VersionStarts starts;
     private final EditableTables editable;
     private final StateCheck stateCheck;
-    private final Map<String, PlannedScript> invalidated = new ConcurrentHashMap<>();
-
-    /** By pipeline: the decision without which no version can start. */
-    private final Map<String, MillraceException> undecided = new ConcurrentHashMap<>();
 
     private volatile PipelineAlerts alerts = PipelineAlerts.none();
 
@@ -120,15 +107,13 @@ public final class ProjectPipelineFactory implements PipelineFactory {
         this.context = VersionChange.Context.of(runtime, project, graph, plans);
         this.appendOnly = context.appendOnly();
         this.transitions = context.transitions();
-        this.renames = new Renames(context, plans, stored);
-        this.predecessors = new Predecessors(context, plans, graph, stored, renames);
+        this.changes = new VersionChanges(context, plans, graph, stored);
+        this.predecessors = changes.predecessors();
         this.inheritance = new Inheritance(context, predecessors);
-        this.restarts = new InputRestarts(context, graph, catalog);
-        this.droppedState = new DroppedState(context, plans, stored, predecessors);
-        this.changes = new VersionChanges(context, predecessors, renames, catalog);
-        this.decider = new StartDecider(context, plans, catalog, predecessors, changes, droppedState, restarts);
-        this.starts = new VersionStarts(context, restarts, policies, notices);
+        this.starts = new VersionStarts(context, this::acceptForReadersOf, policies, notices);
         this.stateCheck = new StateCheck(runtime, project, catalog);
+        this.pipelines = new StoredPipelines(this, changes, inheritance, stateCheck, notices);
+        this.lifecycle = new VersionLifecycle<>(catalog, pipelines, System::nanoTime);
         this.editable = new EditableTables(this, served, notices);
     }
 
@@ -184,20 +169,27 @@ public final class ProjectPipelineFactory implements PipelineFactory {
         return starts;
     }
 
-    public VersionChanges changes() {
-        return changes;
-    }
-
     public DroppedState droppedState() {
-        return droppedState;
+        return changes.droppedState();
     }
 
     public PolicyEnforcer policies() {
         return policies;
     }
 
-    public InputRestarts restarts() {
-        return restarts;
+    public VersionLifecycle<StoredFacts> lifecycle() {
+        return lifecycle;
+    }
+
+    /** The user has decided to replace these tables, whatever that costs their readers. */
+    public void acceptForReadersOf(List<PlannedTable> tables) {
+        for (PlannedTable table : tables) {
+            graph.readersOf(ProjectGraph.topic(table)).forEach((reader, script) -> {
+                if (project.states().hasResumableState(reader, script, runtime.traits())) {
+                    lifecycle.acceptRestart(reader);
+                }
+            });
+        }
     }
 
     /** Whether the project no longer defines a pipeline, and it has ended. */
@@ -303,7 +295,7 @@ public final class ProjectPipelineFactory implements PipelineFactory {
     }
 
     /** A reader has to know the writers of its tables before it takes anything, so those are planned first. */
-    private void prepareUpstream(String name, PlannedScript script) {
+    void prepareUpstream(String name, PlannedScript script) {
         for (Pipeline other : plans.catalog().pipelines()) {
             if (!plans.isRemote(other)
                     && !other.statements().isEmpty()
@@ -351,100 +343,7 @@ public final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public Versions versions(String name, PlannedScript newest) {
-        undecided.remove(name);
-        PipelineStates.Versions chosen = held.choose(name, newest);
-        PlannedScript wanted = chosen.wanted();
-        if (restarts.cause(name) == null) {
-            beginVersion(name, wanted);
-        } else if (redefinitions.postpone(plans.catalog(), name)) {
-            throw new MillraceException(
-                    ErrorCode.IN_USE, name + " waits for a client that is replacing the relations which it reads");
-        }
-        StartDecider.Facts facts = decider.facts(
-                name, newest, chosen, last -> starts.isRunning(name) ? null : stateCheck.examine(name, last));
-        awaitOthers(facts);
-
-        StartDecision decision = decider.decide(facts);
-        if (decision instanceof StartDecision.Wait wait) {
-            return hold(name, facts.last(), wait);
-        } else if (decision instanceof StartDecision.Restart restart) {
-            notices.say(name, name + " restarts from scratch: " + restart.cause());
-            changes.choose(name, wanted, OnChange.REBUILD); // its start need not ask again, nor its own readers
-            catalog.set(name, Flag.MAY_RESTART, false);
-            transitions.reset(name);
-            dropped(name);
-            return versions(name, newest);
-        } else if (decision instanceof StartDecision.Return) {
-            project.states().tookOver(name, wanted);
-        } else if (decision instanceof StartDecision.Succeed succeed) {
-            inherit(facts);
-            starts.decided(name, wanted, succeed.verdict());
-        } else if (decision instanceof StartDecision.Edit edit) {
-            if (facts.inputChange() != null) {
-                restarts.dropped(name);
-                graph.planned(name, wanted);
-            }
-            starts.decided(name, wanted, edit.verdict());
-            if (edit.isBeside()) {
-                return new Versions(facts.last(), wanted, chosen.isUndone());
-            }
-        }
-        return new Versions(wanted, null, chosen.isUndone());
-    }
-
-    private void beginVersion(String name, PlannedScript wanted) {
-        starts.forget(name);
-        graph.planned(name, wanted);
-        PlannedScript invalid = invalidated.get(name);
-        if (invalid != null) {
-            transitions.discard(name, invalid);
-            invalidated.remove(name);
-        }
-    }
-
-    /** Lets the other pipelines of the same edit release their tables, and copy the renamed ones. */
-    private void awaitOthers(StartDecider.Facts facts) {
-        String name = facts.name();
-        List<Predecessor> found = facts.predecessors();
-        if (facts.inputChange() != null) {
-            renames.awaitCopies(name, facts.last(), facts.wanted(), true);
-        } else if (facts.now() == null
-                && !found.isEmpty()
-                && !predecessors.isUnchangedReturn(name, facts.wanted(), found)) {
-            inheritance.requireReleased(name, found);
-            renames.awaitCopies(name, found.get(0).version().script(), facts.wanted(), false);
-        } else if (facts.now() != null
-                && facts.doubt() == null
-                && changes.undecidedSinks(name, facts.wanted(), found) == null) {
-            inherit(facts);
-            renames.awaitCopies(name, facts.last(), facts.wanted(), false);
-        }
-    }
-
-    private void inherit(StartDecider.Facts facts) {
-        Set<String> restarted = changes.restartedSinks(facts.name(), facts.wanted(), facts.predecessors());
-        inheritance.begin(facts.name(), facts.wanted(), facts.predecessors(), restarted);
-    }
-
-    private Versions hold(String name, PlannedScript last, StartDecision.Wait wait) {
-        if (wait.meanwhile() == StartDecision.Meanwhile.SERVES_LAST_ROWS) {
-            show(name, last);
-        }
-        if (wait.meanwhile() != StartDecision.Meanwhile.RUNS_IF_IT_CAN) {
-            undecided.put(name, wait.reason());
-        }
-        return new Versions(last, null, false, wait.reason());
-    }
-
-    private void dropped(String name) {
-        starts.forget(name);
-        stateCheck.dropped(name);
-        restarts.dropped(name);
-        catalog.set(name, Flag.STARTS_EMPTY, true);
-    }
-
-    private VersionChanges.Verdict decide(String name, PlannedScript now, PlannedScript wanted) {
-        return changes.decide(name, changes.compare(name, now, wanted, plans.maintainedBy(name)));
+        return lifecycle.versions(name, newest);
     }
 
     /** The version whose tables readers get for a file: after a rollback or while it waits for a decision, an earlier one. */
@@ -458,7 +357,12 @@ public final class ProjectPipelineFactory implements PipelineFactory {
                 : null;
         return now != null
                         && !now.sinks().equals(script.sinks())
-                        && decide(name, now, script) instanceof VersionChanges.Wait
+                        && new EditDecider(
+                                                name,
+                                                changes.compare(name, now, script, Set.of()),
+                                                lifecycle.consent(name, script))
+                                        .decide()
+                                instanceof StartDecision.Wait
                 ? now
                 : script;
     }
@@ -466,64 +370,18 @@ public final class ProjectPipelineFactory implements PipelineFactory {
     @Override
     public void choose(String name, PlannedScript newest, OnChange choice) {
         if (!stateCheck.choose(name, choice)) {
-            changes.choose(name, held.choose(name, newest).wanted(), choice);
+            lifecycle.choose(name, newest, choice);
         }
     }
 
     @Override
     public RunningPipeline start(String name, PlannedScript script, boolean isNext) {
         stateCheck.beforeStart(name);
-        MillraceException reason = undecided.get(name);
-        reason = reason != null ? reason : runtime.functionJars().mismatch(name, script);
-        if (reason != null) {
-            throw reason;
-        }
-        owners.claim(name, TableOwners.writtenBy(script));
-        boolean acceptsLoss = changes.choiceFor(name, script) == OnChange.REBUILD;
-        starts.prepare(name, script, plans.maintainedBy(name), isNext, acceptsLoss);
-        if (!isNext) {
-            show(name, script);
-        }
-        if (ProjectGraph.readsServedTables(script)) {
-            prepareUpstream(name, script);
-        }
-        RunningPipeline run;
-        try {
-            run = run(name, script, isNext);
-        } finally {
-            if (project.states().has(name, script)) { // also if it has failed after it became the current version
-                inheritance.complete(name, script);
-                catalog.set(name, Flag.STARTS_EMPTY, false);
-            }
-        }
-        if (isNext && !RestartPolicy.of(script, runtime.traits()).allowsShadow()) {
-            run = new WarmingRun(run, () -> run(name, script, false));
-        }
-        starts.runs(name, script, run);
-        restarts.resumed(name);
-        if (project.states().has(name, script)) {
-            changes.forgetChoice(name, script);
-        }
-        return run;
+        return lifecycle.start(name, script, isNext);
     }
 
-    private RunningPipeline run(String name, PlannedScript script, boolean isNext) {
-        boolean hasRun = project.states().folderOf(name).isPresent();
-        Runnable beforeFlink = () -> {
-            if (hasRun) {
-                new RebuildHarms(runtime, project)
-                        .warningOfRestartOnFlink(name, script, plans.maintainedBy(name))
-                        .ifPresent(warning -> notices.say(name, warning));
-            }
-            graph.runsOnFlink(script);
-            served.refill(name, TableOwners.writtenBy(script).values());
-        };
-        PipelineStarter.Place place = new PipelineStarter.Place(
-                isNext, beforeFlink, graph.alignment(name, script, plans.readByName(name)), transitions);
-        RunningPipeline run =
-                runtime.resume(name, script, project.engine(), project.workers(), project.states(), place);
-        stateCheck.started(name, script);
-        return run;
+    void claim(String name, PlannedScript script) {
+        owners.claim(name, TableOwners.writtenBy(script));
     }
 
     @Override
@@ -531,7 +389,8 @@ public final class ProjectPipelineFactory implements PipelineFactory {
         transitions.takeOver(name, script);
         inheritance.complete(name, script);
         starts.forget(name);
-        changes.forgetChoice(name, script);
+        changes.applied(name, script);
+        lifecycle.tookOver(name, script);
     }
 
     @Override
@@ -551,12 +410,12 @@ public final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public void invalidate(String name, PlannedScript script) {
-        invalidated.put(name, script);
+        pipelines.invalidate(name, script);
     }
 
     @Override
     public void inputChanged(String name, String cause) {
-        restarts.inputChanged(name, cause);
+        lifecycle.inputChanged(name, cause);
     }
 
     @Override
@@ -567,7 +426,7 @@ public final class ProjectPipelineFactory implements PipelineFactory {
     @Override
     public void requireResettable(String name, PlannedScript script, boolean resends) {
         outdated.requirePlannable(name, held.afterRollback(name, script));
-        restarts.requireResettable(name, held.afterRollback(name, script), resends);
+        context.rule().requireResettable(name, held.afterRollback(name, script), resends);
     }
 
     @Override
@@ -607,8 +466,9 @@ public final class ProjectPipelineFactory implements PipelineFactory {
                 transitions.resend(name, script);
             }
         });
-        dropped(name);
-        restarts.acceptForReadersOf(
+        pipelines.dropped(name);
+        lifecycle.stateDropped(name);
+        acceptForReadersOf(
                 running.sinks().stream().filter(PlannedTable::isServed).toList());
         topics.delete(deleted.keySet());
     }
@@ -629,10 +489,8 @@ public final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public void end(String name) {
-        catalog.changeOrders(name, orders -> PipelineOrders.NONE);
-        restarts.dropped(name);
-        undecided.remove(name);
-        droppedState.record(name);
+        lifecycle.end(name);
+        droppedState().record(name);
         try {
             inheritance.end(name);
         } catch (MillraceException e) {

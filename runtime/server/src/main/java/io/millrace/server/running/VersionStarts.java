@@ -11,7 +11,6 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.server.change.AppendOnlyTables;
-import io.millrace.server.change.InputRestarts;
 import io.millrace.server.change.Predecessors;
 import io.millrace.server.change.ReaderMove;
 import io.millrace.server.change.RenamedTable;
@@ -28,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares the stored state and the append-only tables for the start of a version, as its verdict says. Thread-safe. */
@@ -35,7 +35,7 @@ public final class VersionStarts {
     private final VersionChange.Context context;
     private final StateTransitions transitions;
     private final AppendOnlyTables appendOnly;
-    private final InputRestarts restarts;
+    private final Consumer<List<PlannedTable>> acceptForReaders;
     private final PolicyEnforcer policies;
     private final Notices notices;
     private final TableCopy copies;
@@ -48,9 +48,13 @@ public final class VersionStarts {
 
     private record Decided(PlannedScript script, VersionChanges.Verdict verdict) {}
 
-    VersionStarts(VersionChange.Context context, InputRestarts restarts, PolicyEnforcer policies, Notices notices) {
+    VersionStarts(
+            VersionChange.Context context,
+            Consumer<List<PlannedTable>> acceptForReaders,
+            PolicyEnforcer policies,
+            Notices notices) {
         this.policies = policies;
-        this.restarts = restarts;
+        this.acceptForReaders = acceptForReaders;
         this.context = context;
         this.transitions = context.transitions();
         this.appendOnly = context.appendOnly();
@@ -108,7 +112,7 @@ public final class VersionStarts {
             requireReplaceable(pipeline, script, emptied);
         }
         if (acceptsLoss) {
-            restarts.acceptForReadersOf(emptied);
+            acceptForReaders.accept(emptied);
         }
         for (PlannedTable table : emptied) {
             appendOnly.empty(table);

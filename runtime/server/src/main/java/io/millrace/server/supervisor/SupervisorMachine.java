@@ -313,6 +313,8 @@ final class SupervisorMachine {
             notPlanned(failure);
         } else if (call instanceof Decide decide) {
             notDecided(failure, decide.purpose());
+        } else if (failure instanceof OutdatedDecisionException) {
+            notDecided(failure, call instanceof Start ? Purpose.LAUNCH : Purpose.RETRY_NEXT);
         } else if (call instanceof SupervisorAction.Prepare prepare) {
             notStarted(failure, prepare.start());
         } else if (call instanceof Start start) {

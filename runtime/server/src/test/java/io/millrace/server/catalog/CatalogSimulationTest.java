@@ -9,6 +9,7 @@ import io.millrace.server.catalog.SimulatedWorld.Fault;
 import io.millrace.server.catalog.SimulatedWorld.Folder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -17,18 +18,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Random lives of a catalog, with concurrent clients, and a crash, an error or a pause before or after any write. Nothing acknowledged is lost, a change
- * is whole, a process that has lost the lead changes nothing, and every operation ends. {@code -Dcatalog.from=N -Dcatalog.seeds=N} select the lives.
+ * Random lives of a project, with concurrent clients, edits and commands, and a crash, an error or a pause before or after any write. Nothing acknowledged is lost, a change
+ * is whole, a table has one writer, no history is lost without consent, {@code plan} predicts {@code up}, a process that has lost the lead changes nothing, and every operation ends.
+ * {@code -Dcatalog.from=N -Dcatalog.seeds=N} select the lives.
  */
 class CatalogSimulationTest {
     @Test
     void changesAreWholeAndDurable() {
         long from = Long.getLong("catalog.from", 0);
         for (long seed = from; seed < from + Integer.getInteger("catalog.seeds", 300); seed++) {
+            Life life = new Life(seed, Fault.NONE);
             try {
-                new Life(seed, Fault.NONE).live();
+                life.live();
             } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("with -Dcatalog.from=" + seed, e);
+                throw new AssertionError(
+                        "with -Dcatalog.from=" + seed + ": " + e.getMessage() + ", after " + life.world.story, e);
             }
         }
     }
@@ -46,6 +50,7 @@ class CatalogSimulationTest {
 
         private final SimulatedWorld world;
         private final List<SimulatedClient> clients;
+        private final SimulatedEditor editor;
 
         /** Those on which no paused process remains. */
         private final List<Folder> folders = new ArrayList<>();
@@ -61,6 +66,7 @@ class CatalogSimulationTest {
             world = new SimulatedWorld(seed, fault);
             world.failureInterval = 4 + world.random.nextInt(60);
             world.pause = this::pause;
+            editor = new SimulatedEditor(world);
             clients = CLIENTS.stream()
                     .map(name -> new SimulatedClient(world, name))
                     .toList();
@@ -99,8 +105,20 @@ class CatalogSimulationTest {
             assertThat(leader.store.image().transactions()).isEmpty();
             assertThat(world.topics.keySet()).noneMatch(topic -> topic.startsWith("copy-"));
             clients.forEach(client -> client.reconnect(leader));
+            for (int round = 0; round < 3; round++) {
+                planAndStart();
+                editor.edit();
+            }
+        }
+
+        private void planAndStart() {
+            Map<String, Boolean> plan = editor.plan();
             needsStart = true;
             step();
+            for (int i = 0; i < 20; i++) {
+                leader.engine.step();
+            }
+            editor.requireOutcome(plan, leader);
         }
 
         private void step() {
@@ -116,6 +134,8 @@ class CatalogSimulationTest {
                     }
                 } else if (world.random.nextInt(3) == 0) {
                     machine.controller.advance();
+                } else if (world.random.nextInt(3) == 0) {
+                    editor.step(machine);
                 } else {
                     clients.get(world.random.nextInt(clients.size())).step(machine);
                 }
@@ -144,6 +164,7 @@ class CatalogSimulationTest {
         private List<Object> shared() {
             return List.of(
                     List.copyOf(world.log),
+                    Map.copyOf(world.views.states),
                     world.topics.keySet().stream()
                             .map(topic -> topic + world.rows(topic))
                             .toList());

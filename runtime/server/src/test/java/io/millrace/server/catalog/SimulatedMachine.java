@@ -14,11 +14,17 @@ final class SimulatedMachine implements CatalogLog, WorkingCopy, CatalogControll
     final SimulatedWorld.Folder folder;
     final CatalogStore store = new CatalogStore();
     final CatalogController controller = new CatalogController(store, this, this, notice -> {});
+    final SimulatedEngine engine;
     private int term;
 
     SimulatedMachine(SimulatedWorld world, SimulatedWorld.Folder folder) {
         this.world = world;
         this.folder = folder;
+        this.engine = new SimulatedEngine(this);
+    }
+
+    boolean isLeader() {
+        return term == world.term;
     }
 
     /** A write that the broker takes only from the newest process. */

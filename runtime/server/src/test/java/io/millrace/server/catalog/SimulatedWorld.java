@@ -15,6 +15,8 @@ final class SimulatedWorld {
     final Fault fault;
     final List<byte[]> log = new ArrayList<>();
     final Map<String, Topic> topics = new TreeMap<>();
+    final SimulatedViews views = new SimulatedViews();
+    final List<String> story = new ArrayList<>();
     int term;
 
     /** One in so many writes goes wrong; 0 for none. */
@@ -34,7 +36,12 @@ final class SimulatedWorld {
         CONVERTS_BEFORE_COMMIT,
         DROP_IN_TWO_CHANGES,
         NO_WITNESS,
-        WRITES_IGNORE_LOCKS
+        WRITES_IGNORE_LOCKS,
+        TABLES_HAVE_NO_OWNER,
+        CHOICES_STAY_IN_MEMORY,
+        CHOICE_FITS_ANY_VERSION,
+        PLAN_IGNORES_THE_CATALOG,
+        DECISIONS_NEVER_EXPIRE
     }
 
     /** Its identity is the topic's id. */

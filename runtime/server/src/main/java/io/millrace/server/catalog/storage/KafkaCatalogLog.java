@@ -66,13 +66,22 @@ public final class KafkaCatalogLog implements CatalogLog {
 
     @Override
     public List<byte[]> open() {
+        return read(!isEmbedded);
+    }
+
+    /** The entries, for a process that does not write. */
+    public List<byte[]> read() {
+        return read(false);
+    }
+
+    private List<byte[]> read(boolean fences) {
         if (!Files.exists(keyFile)) {
             return List.of();
         }
         try (Topics topics = new Topics(clients, TIMEOUT)) {
             if (!topics.list().contains(partition.topic())) {
                 return List.of();
-            } else if (!isEmbedded) {
+            } else if (fences) {
                 var unused = connect();
             }
             return read(topics.describe(partition.topic()));
