@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -67,7 +68,7 @@ class InterruptedDdlTest {
             assertThat(
                             db.run(
                                     "INSERT INTO stock (n) VALUES (4) ;; TABLE prices ;; TABLE stock ;; INSERT INTO notes VALUES (2) ;; CREATE TABLE scratch (id int)"))
-                    .isEqualTo("1 [1|19.99] [1|3, 2|4] 1 0");
+                    .isEqualTo("1 [1|19.99] [1|3, 33|4] 1 0");
             assertThat(folder.resolve("prices.sql")).hasContent(PRICES);
             up.awaitRows("total", "1999");
             up.awaitRows("counted", "1");
@@ -201,6 +202,51 @@ class InterruptedDdlTest {
             assertThat(folder.toFile().list())
                     .containsExactlyInAnyOrder(".millrace", "millrace.yaml", "prices.sql", "total.sql");
             assertThat(db.run(schema)).isEqualTo("0 0 0 0 0 0 0 0 [1]");
+        }
+    }
+
+    @Test
+    void aRelationKeepsItsIdentityAndAClientCanWaitForAnEdit() throws Exception {
+        Path folder = checkout("shop");
+        String ids = "SELECT '%s'::regclass::oid, '%s'::regclass::oid";
+        String before;
+        try (RunningFolder up = new RunningFolder(folder, 1);
+                PortScript db = connect(up)) {
+            db.run("INSERT INTO prices (amount) VALUES (2); CREATE TABLE notes (id int PRIMARY KEY)");
+            up.awaitRows("total", "200");
+            before = db.run(ids.formatted("notes", "total"));
+            assertThat(
+                            db.run(
+                                    "ALTER TABLE notes RENAME TO memos ;; ALTER MATERIALIZED VIEW total RENAME TO whole ;; CREATE TABLE notes (id int)"))
+                    .isEqualTo("0 0 0");
+            assertThat(db.run(ids.formatted("memos", "whole")))
+                    .matches("\\[\\d+\\|\\d+]")
+                    .isEqualTo(before)
+                    .isNotEqualTo(db.run(ids.formatted("notes", "whole")));
+
+            Path file = folder.resolve("whole.sql");
+            Files.writeString(file, Files.readString(file).replace("whole", "overall"));
+            up.command("status", "--wait");
+            Files.writeString(file, Files.readString(file).replace("100", "1000"));
+            up.command("status", "--wait");
+            assertThat(db.run("SET millrace.read_your_writes = on; TABLE overall"))
+                    .isEqualTo("0 [2000]");
+
+            String pipeline = "/api/pipelines/"
+                    + up.get("/api/pipelines").at("/pipelines/0/name").asText();
+            long revision =
+                    up.post(pipeline + "/rollback", Map.of()).path("revision").asLong();
+            assertThat(up.get("/api/revisions/" + revision + "?wait=60").get("changing"))
+                    .isEmpty();
+            assertThat(db.run("TABLE overall")).isEqualTo("[200]");
+            assertThat(up.post(pipeline + "/stop", Map.of()).path("revision").asLong())
+                    .isGreaterThan(revision);
+            assertThat(up.command("status")).contains("Table overall is stale");
+            up.post(pipeline + "/start", Map.of());
+        }
+        try (RunningFolder up = new RunningFolder(folder, 1);
+                PortScript db = connect(up)) {
+            assertThat(db.run(ids.formatted("memos", "overall"))).isEqualTo(before);
         }
     }
 

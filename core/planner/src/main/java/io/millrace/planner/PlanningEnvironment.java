@@ -28,6 +28,7 @@ import io.millrace.planner.flinksql.StatementText;
 import io.millrace.planner.flinksql.SyntaxTraps;
 import io.millrace.planner.functions.SourceFunctions;
 import io.millrace.planner.result.AppliedCorrections;
+import io.millrace.planner.result.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.result.PlannerRevision;
@@ -570,7 +571,7 @@ final class PlanningEnvironment {
         List<PlanCorrection> corrections = new ArrayList<>(AppliedCorrections.take(environment.getConfig()));
         analysis.addEngineSettings(compiled, options, corrections);
         return new PlannedScript(
-                json,
+                new PlanDocument(json),
                 options,
                 tables,
                 List.copyOf(places),

@@ -49,8 +49,8 @@ public final class Rights {
 
     /** The page and the HTTP API. */
     public static Role ofPage(String method, String path) {
-        if (HISTORY.matcher(path).matches()) {
-            return OPERATE; // it names the columns of tables, whoever may read them
+        if (HISTORY.matcher(path).matches() || path.startsWith("/api/revisions")) {
+            return OPERATE; // they name pipelines and the columns of tables, whoever may read them
         }
         if (isReading(method) || path.equals("/api/sql") || path.equals("/api/features")) {
             return READ;

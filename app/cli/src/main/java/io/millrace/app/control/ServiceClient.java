@@ -63,6 +63,14 @@ final class ServiceClient implements PipelineAccess {
         return get("/api/history");
     }
 
+    /** Has the server read its files, and waits until its pipelines have taken them up. */
+    void awaitFiles() {
+        JsonNode progress = exchange("POST", "/api/revisions", ANSWER_LIMIT, this::answer);
+        while (!progress.path("changing").isEmpty()) {
+            progress = get("/api/revisions/" + progress.path("revision").asLong() + "?wait=30");
+        }
+    }
+
     /** Waits as long as it takes. */
     JsonNode plan(@Nullable String draft, boolean comparesRows) throws InterruptedException {
         String path = "/api/plan?diff=" + comparesRows + (draft == null ? "" : "&draft=" + encoded(draft));

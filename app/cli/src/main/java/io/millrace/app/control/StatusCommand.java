@@ -32,12 +32,21 @@ public final class StatusCommand implements Callable<Integer> {
             description = "List all operators with their CPU time and rows, not only the most expensive.")
     private boolean listsOperators;
 
+    @Option(
+            names = "--wait",
+            description =
+                    "First wait until each pipeline runs the SQL that is in the files now, has failed, or needs a decision.")
+    private boolean waits;
+
     @Mixin
     private ServiceOptions service = new ServiceOptions();
 
     @Override
     public Integer call() throws Exception {
         PipelineAccess client = service.access();
+        if (waits) {
+            service.server().awaitFiles();
+        }
         JsonNode pipelines = client.pipelines();
         JsonNode backups = client instanceof ServiceClient server ? server.backups() : null;
         JsonNode memory = client instanceof ServiceClient server ? server.memory() : null;
@@ -65,6 +74,7 @@ public final class StatusCommand implements Callable<Integer> {
         } else {
             System.out.print(StatusText.ofServer(health));
             System.out.print(StatusText.of(pipelines, System.currentTimeMillis()));
+            System.out.print(StatusText.ofTables(health));
             System.out.print(OperatorText.of(pipelines, listsOperators));
             System.out.print(memory == null ? "" : "\n" + MemoryText.of(memory));
         }

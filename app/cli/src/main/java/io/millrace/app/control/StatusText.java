@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /** Pipelines as text for people. */
 final class StatusText {
+    private static final int MAX_WARNINGS = 10;
+
     private static final List<String> HEAD = List.of(
             "PIPELINE",
             "STATE",
@@ -40,6 +43,20 @@ final class StatusText {
                     + finding.path("problem").asText() + "\n\n");
         }
         return text.toString();
+    }
+
+    /** The warnings that reads of tables get. */
+    static String ofTables(JsonNode health) {
+        List<String> warnings = health.path("tables").findValuesAsText("problem");
+        int others = warnings.size() - MAX_WARNINGS;
+        return warnings.isEmpty()
+                ? ""
+                : warnings.stream()
+                        .limit(MAX_WARNINGS)
+                        .collect(Collectors.joining(
+                                "\n  ",
+                                "\nReads warn:\n  ",
+                                others > 0 ? "\n  --json lists " + others + " more.\n" : "\n"));
     }
 
     /** A line for each pipeline, and what is wrong with those that have a problem, or what there is to say about them. */

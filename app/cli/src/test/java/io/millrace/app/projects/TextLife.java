@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.projects.ProjectText.Kind;
 import io.millrace.app.projects.ProjectText.Table;
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FileTrees;
+import io.millrace.base.Json;
+import io.millrace.server.control.ProjectChanges;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -167,8 +170,12 @@ final class TextLife {
         }
         story.add(edit.description() + (edit.isSafe() ? ", which is safe" : ""));
         checks.expect(edit.text());
+        List<JsonNode> refused = refusedByPlan(edit.text());
         save(edit.text(), isStopped);
         Set<String> waiting = probe(edit.isSafe());
+        assertThat(refused.isEmpty())
+                .as("plan has refused %s, and these wait: %s", refused, waiting)
+                .isEqualTo(waiting.isEmpty());
         if (!waiting.isEmpty() && TextEdits.leavesRollbacksAlone(edit.text(), before) && random.nextInt(4) > 0) {
             story.add("undo");
             // Of the pipelines that read a plain view, some may have taken the change.
@@ -186,6 +193,24 @@ final class TextLife {
         }
         endStep();
         return true;
+    }
+
+    /** The pipelines that {@code millrace plan} says would wait or fail. */
+    private List<JsonNode> refusedByPlan(ProjectText next) throws Exception {
+        Path draft = ProjectChanges.drafts(host.folder()).resolve(sources.prefix());
+        try {
+            for (Map.Entry<String, String> file : next.files().entrySet()) {
+                AtomicFile.write(draft.resolve(file.getKey()), file.getValue());
+            }
+            HttpResponse<String> plan = server().tryPost("/api/plan?draft=" + sources.prefix());
+            assertThat(plan.statusCode()).as(plan.body()).isEqualTo(200);
+            return own(Json.mapper().readTree(plan.body()).path("pipelines")).stream()
+                    .filter(pipeline -> Set.of("decide", "error")
+                            .contains(pipeline.path("action").asText()))
+                    .toList();
+        } finally {
+            FileTrees.delete(draft);
+        }
     }
 
     private void rollBack(ProjectText before) throws Exception {

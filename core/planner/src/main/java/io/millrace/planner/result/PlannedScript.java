@@ -1,9 +1,11 @@
 package io.millrace.planner.result;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.millrace.base.CodeArchive;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.plan.Plan;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlPosition;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A script as one plan, ready to run on either engine.
  *
- * @param planJson Flink's CompiledPlan (FLIP-190) over all inserts of the script, with every table in it
+ * @param compiled the plan over all inserts of the script, with every table in it
  * @param configuration every option in force after the script's last {@code SET}, by key
  * @param tables what the script declares, in its order, then what the plan uses besides
  * @param jars the jars with functions of the script ({@code CREATE FUNCTION ... USING JAR}): running it needs them
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision the planner that has made it
  */
 public record PlannedScript(
-        String planJson,
+        @JsonProperty("planJson") PlanDocument compiled,
         Map<String, String> configuration,
         List<PlannedTable> tables,
         List<Insert> inserts,
@@ -69,7 +71,18 @@ public record PlannedScript(
             String sql,
             List<SqlWarning> warnings,
             PlannerRevision revision) {
-        this(planJson, configuration, tables, inserts, jars, functions, files, sql, warnings, null, revision);
+        this(
+                new PlanDocument(planJson),
+                configuration,
+                tables,
+                inserts,
+                jars,
+                functions,
+                files,
+                sql,
+                warnings,
+                null,
+                revision);
     }
 
     /** A script without warnings. */
@@ -85,25 +98,45 @@ public record PlannedScript(
         this(planJson, configuration, tables, inserts, jars, functions, files, sql, List.of(), PlannerRevision.UNKNOWN);
     }
 
+    /** @param userClasses the parent of its {@link #classLoader} */
+    public Plan plan(ClassLoader userClasses) {
+        return compiled.plan(classLoader(userClasses));
+    }
+
+    /** The form in which the plan is stored, and given to Flink. */
+    public String planJson() {
+        return compiled.json();
+    }
+
     /** The same for this SQL. */
     public PlannedScript of(String newSql) {
         return new PlannedScript(
-                planJson, configuration, tables, inserts, jars, functions, files, newSql, warnings, code, revision);
+                compiled, configuration, tables, inserts, jars, functions, files, newSql, warnings, code, revision);
     }
 
     public PlannedScript with(List<SqlWarning> newWarnings) {
         return new PlannedScript(
-                planJson, configuration, tables, inserts, jars, functions, files, sql, newWarnings, code, revision);
+                compiled, configuration, tables, inserts, jars, functions, files, sql, newWarnings, code, revision);
     }
 
     public PlannedScript withPlan(String newPlanJson) {
         return new PlannedScript(
-                newPlanJson, configuration, tables, inserts, jars, functions, files, sql, warnings, code, revision);
+                new PlanDocument(newPlanJson),
+                configuration,
+                tables,
+                inserts,
+                jars,
+                functions,
+                files,
+                sql,
+                warnings,
+                code,
+                revision);
     }
 
     public PlannedScript withCode(@Nullable FunctionCode newCode) {
         return new PlannedScript(
-                planJson, configuration, tables, inserts, jars, functions, files, sql, warnings, newCode, revision);
+                compiled, configuration, tables, inserts, jars, functions, files, sql, warnings, newCode, revision);
     }
 
     public FunctionSources functionSources() {
@@ -179,7 +212,7 @@ public record PlannedScript(
 
     /** Whether two versions run in the same way: one may have other comments, or its statements in other places. */
     public boolean runsLike(PlannedScript other) {
-        return planJson.equals(other.planJson)
+        return compiled.equals(other.compiled)
                 && configuration.equals(other.configuration)
                 && tables.equals(other.tables)
                 && jars.equals(other.jars)

@@ -19,7 +19,6 @@ import io.millrace.plan.SinkMarker;
 import io.millrace.plan.engines.FlinkLimits;
 import io.millrace.plan.engines.FlinkOperators;
 import io.millrace.plan.json.CompiledPlanJson;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.result.PlannedScript;
@@ -129,7 +128,7 @@ public final class FlinkPlan {
     /** Empty for a plan that only Flink can read, such as one with a class from lib/. */
     public static Optional<Plan> read(PlannedScript script) {
         try {
-            return Optional.of(PlanReader.read(script.planJson(), classLoader(script)));
+            return Optional.of(script.compiled().plan(classLoader(script)));
         } catch (PlanException e) {
             if (CompiledPlanJson.parse(script.planJson()).nodes().stream()
                     .anyMatch(SinkMarker.TEMPORAL_FILTERS::isOn)) {

@@ -11,7 +11,6 @@ import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.engine.graph.ScannedTables;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.PlannedScript;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -119,7 +118,7 @@ public final class DatabaseComparison {
 
     private List<TableDefinition> tablesOf(PlannedScript plan) {
         return ScannedTables.of(
-                PlanReader.read(plan.planJson(), plan.classLoader(runtime.userClasses())),
+                plan.plan(runtime.userClasses()),
                 options -> runtime.connectors().find(options.getOrDefault(ForeignServer.CONNECTOR, ""))
                         instanceof SchemaSource);
     }

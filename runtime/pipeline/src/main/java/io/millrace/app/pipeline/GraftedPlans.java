@@ -13,6 +13,7 @@ import io.millrace.plan.json.PlanWriter;
 import io.millrace.plan.legacy.RisingRows;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.PlanCorrections;
+import io.millrace.planner.result.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.result.PlannerRevision;
@@ -188,7 +189,7 @@ public final class GraftedPlans {
     private static PlannedScript with(
             PlannedScript script, String planJson, Map<String, String> settings, List<PlannedTable> tables) {
         return new PlannedScript(
-                planJson,
+                new PlanDocument(planJson),
                 settings,
                 tables,
                 script.inserts(),

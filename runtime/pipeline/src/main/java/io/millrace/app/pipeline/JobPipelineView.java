@@ -8,7 +8,6 @@ import io.millrace.engine.run.NodeCounters;
 import io.millrace.engine.run.SplitCounters;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.Plan;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.HashMap;
@@ -32,7 +31,7 @@ public final class JobPipelineView {
         this.graph = graph;
         this.alertTables = ScriptGraphs.alertTables(script);
         FunctionClasses functions = ScriptGraphs.functions(script, userClasses);
-        Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
+        Plan plan = StoredPlan.toRun(script, functions.classLoader());
         try (GraphCompiler compiler =
                 ScriptGraphs.prepare(script, Map.of(), plan, functions, ScriptGraphs.connectors(userClasses))) {
             this.view = new GraphView(graph, compiler.plan(), script, new EventTimes(plan, script.configuration()));

@@ -18,7 +18,6 @@ import io.millrace.engine.run.StandbyReplica;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.Plan;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.analysis.RepeatedEvents;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlWarning;
@@ -80,7 +79,7 @@ public final class PipelineStarter {
     /** The operators whose work for one change grows with their input; none for a script that Flink runs. */
     public List<OperatorCost> costs(PlannedScript script) {
         FunctionClasses functions = functions(script);
-        Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
+        Plan plan = StoredPlan.toRun(script, functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
             if (!compiler.coverage().stream().allMatch(NodeCoverage::isNative)) {
                 return List.of();
@@ -98,7 +97,7 @@ public final class PipelineStarter {
     /** Closed, so it only tells what the engine makes of the plan. */
     GraphCompiler compiled(PlannedScript script) {
         FunctionClasses functions = functions(script);
-        Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
+        Plan plan = StoredPlan.toRun(script, functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
             return compiler;
         }
@@ -112,7 +111,7 @@ public final class PipelineStarter {
     /** @param replaced function classes whose code the other version does not share; if there are any, no call of a function matches */
     Optional<GraphVersion> version(PlannedScript script, List<SourceRenaming> renamings, List<String> replaced) {
         FunctionClasses functions = functions(script);
-        Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
+        Plan plan = StoredPlan.toRun(script, functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
             return compiler.coverage().stream().allMatch(NodeCoverage::isNative)
                     ? Optional.of(GraphVersion.of(
@@ -150,9 +149,9 @@ public final class PipelineStarter {
             return flink(name, script, workers, "asked for", deadLetters);
         }
         FunctionClasses functions = functions(script);
-        String planJson = StoredPlan.withNullableKeys(script);
-        Plan plan = PlanReader.read(
-                states == null ? planJson : states.withStartOffsets(name, planJson), functions.classLoader());
+        String json = states == null ? script.planJson() : states.withStartOffsets(name, script.planJson());
+        Plan plan = StoredPlan.toRun(
+                json.equals(script.planJson()) ? script : script.withPlan(json), functions.classLoader());
         List<NodeCoverage> uncovered;
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
             uncovered = compiler.coverage().stream()

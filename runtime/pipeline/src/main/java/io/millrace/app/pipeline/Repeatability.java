@@ -31,7 +31,6 @@ import io.millrace.plan.VectorSearch;
 import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.json.CompiledPlanJson;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.spec.RecursionFunction;
@@ -93,7 +92,7 @@ public record Repeatability(
     private static final List<String> USER_FUNCTIONS = List.of("catalogName", "systemName", "pythonName", "class");
 
     public static Repeatability of(PlannedScript script, String table, ClassLoader userClasses) {
-        Plan plan = PlanReader.read(script.planJson(), script.classLoader(userClasses));
+        Plan plan = script.plan(userClasses);
         Map<Integer, JsonNode> json = new HashMap<>();
         CompiledPlanJson.parse(script.planJson()).nodes().forEach(node -> json.put(CompiledPlanJson.id(node), node));
         List<Sink> sinks = plan.roots().stream()

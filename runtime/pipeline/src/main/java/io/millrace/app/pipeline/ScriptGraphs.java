@@ -10,7 +10,6 @@ import io.millrace.engine.graph.GraphCompiler;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.EventTimeOptions;
 import io.millrace.plan.Plan;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import java.util.HashMap;
@@ -42,7 +41,7 @@ public final class ScriptGraphs {
     public static Graph link(
             PlannedScript script, Map<String, String> defaults, Connectors connectors, ClassLoader userClasses) {
         FunctionClasses functions = functions(script, userClasses);
-        Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
+        Plan plan = StoredPlan.toRun(script, functions.classLoader());
         try (GraphCompiler compiler = prepare(script, defaults, plan, functions, connectors)) {
             return compiler.link();
         }

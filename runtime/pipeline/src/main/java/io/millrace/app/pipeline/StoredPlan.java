@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.engine.recovery.UnusableStateException;
+import io.millrace.plan.Plan;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.analysis.RepeatedEvents;
 import io.millrace.planner.result.FunctionCode;
 import io.millrace.planner.result.PlannedScript;
@@ -89,7 +91,7 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
     PlannedScript in(PlannedScript other) {
 
         return new PlannedScript(
-                script.planJson(),
+                script.compiled(),
                 script.configuration(),
                 other.tables().stream().map(this::asWritten).toList(),
                 other.inserts(),
@@ -123,6 +125,12 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
                                 && stored.columns().size() == table.columns().size()))
                 .findFirst()
                 .orElse(table);
+    }
+
+    /** See {@link #withNullableKeys}. */
+    static Plan toRun(PlannedScript script, ClassLoader classes) {
+        String json = withNullableKeys(script);
+        return json.equals(script.planJson()) ? script.compiled().plan(classes) : PlanReader.read(json, classes);
     }
 
     /**

@@ -19,7 +19,6 @@ import io.millrace.dataflow.TableDefinition;
 import io.millrace.engine.graph.OptionMeaning;
 import io.millrace.engine.graph.VersionedTables;
 import io.millrace.plan.TableSourceScan;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import java.net.URI;
@@ -148,7 +147,7 @@ public final class TableTraits {
     }
 
     public boolean hasWatermark(PlannedScript script, PlannedTable source) {
-        return PlanReader.read(script.planJson(), script.classLoader(userClasses)).nodes().stream()
+        return script.plan(userClasses).nodes().stream()
                 .flatMap(node -> node instanceof TableSourceScan scan
                         ? Stream.of(scan.source().table())
                         : Stream.empty())
@@ -279,8 +278,7 @@ public final class TableTraits {
 
     /** The names of the source tables of which a script needs every version of a row, and not only the current one. */
     public Set<String> versionedSources(PlannedScript script) {
-        return VersionedTables.of(
-                PlanReader.read(StoredPlan.withNullableKeys(script), script.classLoader(userClasses)));
+        return VersionedTables.of(StoredPlan.toRun(script, script.classLoader(userClasses)));
     }
 
     private TableDefinition connected(PlannedTable table, String bootstrapServers) {

@@ -9,7 +9,6 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.spec.Ability;
 import io.millrace.plan.spec.CatalogModel;
 import io.millrace.plan.spec.CatalogTable;
@@ -51,7 +50,7 @@ final class PipelineTables {
         this.name = name;
         this.script = script;
         this.classLoader = script.classLoader(userClasses);
-        this.plan = PlanReader.read(script.planJson(), classLoader);
+        this.plan = script.compiled().plan(classLoader);
         String zoneName = Configuration.fromMap(script.configuration()).get(TableConfigOptions.LOCAL_TIME_ZONE);
         this.zone = zoneName.equals(TableConfigOptions.LOCAL_TIME_ZONE.defaultValue())
                 ? ZoneId.systemDefault()

@@ -28,6 +28,7 @@ import io.millrace.server.ddl.DdlPipelines;
 import io.millrace.server.ddl.DdlRunner;
 import io.millrace.server.image.ImageSource;
 import io.millrace.server.image.ProjectId;
+import io.millrace.server.image.ProjectImage;
 import io.millrace.server.plan.ProjectWatcher;
 import io.millrace.server.project.AccessControl;
 import io.millrace.server.project.Notices;
@@ -167,7 +168,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     public ProjectEdits edits(boolean allowsAnonymousDdl, boolean allowsPython, boolean hasStrictDialect) {
         isDialectStrict = hasStrictDialect;
         DefinedRelations relations = new DefinedRelations(
-                () -> Optional.ofNullable(started).map(Started::factory).orElse(null));
+                () -> Optional.ofNullable(started).map(Started::factory).orElse(null), this::projectImage);
         return new ProjectEdits() {
             @Override
             public EditableTable table(String name) {
@@ -230,6 +231,10 @@ public final class Service implements PipelineControl, AutoCloseable {
                 return allowsPython;
             }
         };
+    }
+
+    private ProjectImage projectImage() {
+        return Objects.requireNonNull(Objects.requireNonNull(loop).revisions().image());
     }
 
     private void requireUnlocked(String table) {
@@ -298,16 +303,21 @@ public final class Service implements PipelineControl, AutoCloseable {
                 new DdlRunner(
                         factory,
                         control,
-                        new DdlPipelines(factory, supervisors::get, this),
+                        new DdlPipelines(factory, control.revisions(), supervisors::get, this),
                         new ClientConnections(project.variables().getOrDefault("BROKER", ""), ddlServers)),
                 new ProjectChanges(
-                        factory, elsewhere, expiry, (name, given) -> order(name, its -> changing(its, given))));
+                        factory,
+                        control,
+                        elsewhere,
+                        expiry,
+                        (name, given) -> order(name, its -> changing(its, given))));
         control.start(all, expiry, this::statuses);
         startup.waitsFor(supervisors.keySet(), name -> isStarting(name) && !factory.servesTablesOf(name));
         image = new LeaderImage(
                 projectId(project, log),
                 factory,
-                new TableWarnings(factory.graph(), store, supervisors::get, elsewhere),
+                this::projectImage,
+                new TableWarnings(factory.graph(), supervisors::get, elsewhere),
                 () -> startup() != null,
                 isDialectStrict);
         checks = new ProjectChecks(factory, this::statuses, elsewhere);
@@ -428,10 +438,7 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     @Override
     public @Nullable String problem() {
-        Started now = started;
-        ProjectLoop control = loop;
-        String ofStep = control == null ? null : control.problem();
-        return ofStep != null || now == null ? ofStep : now.factory().editable().problem();
+        return started == null ? null : projectImage().problem();
     }
 
     /** Waits for an order, for some seconds at most; null if there is no such pipeline. */
@@ -440,6 +447,7 @@ public final class Service implements PipelineControl, AutoCloseable {
         if (supervisor == null || !supervisor.isPipeline()) {
             return null;
         }
+        Objects.requireNonNull(loop).revisions().ordering(supervisor);
         CompletableFuture<Void> done = order.apply(supervisor);
         try {
             done.get(ORDER_SECONDS, TimeUnit.SECONDS);

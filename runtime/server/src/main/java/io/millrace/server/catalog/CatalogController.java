@@ -171,7 +171,7 @@ public final class CatalogController implements AutoCloseable {
     private CatalogRecord run(Step step) {
         if (step instanceof Step.WriteFiles written) {
             written.edits().forEach(this::write);
-        } else {
+        } else if (!(step instanceof Step.Rename)) {
             effects.run(step);
         }
         return new CatalogRecord.StepDone();

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a project has acknowledged beyond the files that its users wrote, and what remains to be done about it. Immutable.
@@ -14,6 +15,7 @@ import java.util.TreeMap;
  * @param pipelines by name
  * @param transactions by id
  * @param pending the steps that have yet to run, in their order
+ * @param identities by name, those of the relations that a rename has affected
  */
 public record CatalogImage(
         long revision,
@@ -21,17 +23,34 @@ public record CatalogImage(
         Map<String, Document> documents,
         Map<String, PipelineOrders> pipelines,
         Map<String, OpenTransaction> transactions,
-        List<Step> pending) {
-    public static final CatalogImage EMPTY = new CatalogImage(0, Map.of(), Map.of(), Map.of(), Map.of(), List.of());
+        List<Step> pending,
+        Map<String, Identity> identities) {
+    public static final CatalogImage EMPTY =
+            new CatalogImage(0, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), Map.of());
 
     public record Document(String text, long revision) {}
 
+    /** @param formerName null if the name was given up */
+    public record Identity(String id, @Nullable String formerName) {}
+
     public CatalogImage {
+        identities = identities == null ? Map.of() : Map.copyOf(identities); // the first release stored none
+
         files = Collections.unmodifiableMap(new TreeMap<>(files));
         documents = Collections.unmodifiableMap(new TreeMap<>(documents));
         pipelines = Collections.unmodifiableMap(new TreeMap<>(pipelines));
         transactions = Collections.unmodifiableMap(new TreeMap<>(transactions));
         pending = List.copyOf(pending);
+    }
+
+    /** What identifies a relation through renames: the name that it was created with. */
+    public String idOf(String relation) {
+        return idOf(identities, relation);
+    }
+
+    static String idOf(Map<String, Identity> identities, String relation) {
+        Identity known = identities.get(relation);
+        return known == null ? relation : known.id();
     }
 
     public PipelineOrders orders(String pipeline) {
@@ -53,7 +72,13 @@ public record CatalogImage(
         Draft draft = new Draft(this, newRevision);
         records.forEach(record -> record.applyTo(draft));
         return new CatalogImage(
-                newRevision, draft.files, draft.documents, draft.pipelines, draft.transactions, draft.pending);
+                newRevision,
+                draft.files,
+                draft.documents,
+                draft.pipelines,
+                draft.transactions,
+                draft.pending,
+                draft.identities);
     }
 
     /** The next image, while records are applied to it. */
@@ -64,6 +89,7 @@ public record CatalogImage(
         final Map<String, PipelineOrders> pipelines;
         final Map<String, OpenTransaction> transactions;
         final List<Step> pending;
+        final Map<String, Identity> identities;
 
         private Draft(CatalogImage image, long revision) {
             this.revision = revision;
@@ -72,6 +98,7 @@ public record CatalogImage(
             this.pipelines = new TreeMap<>(image.pipelines);
             this.transactions = new TreeMap<>(image.transactions);
             this.pending = new ArrayList<>(image.pending);
+            this.identities = new TreeMap<>(image.identities);
         }
 
         OpenTransaction transaction(String id) {

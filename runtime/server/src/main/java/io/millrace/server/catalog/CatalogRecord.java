@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = CatalogRecord.Abandon.class, name = "abandon"),
     @JsonSubTypes.Type(value = CatalogRecord.AdoptFile.class, name = "adopt-file"),
     @JsonSubTypes.Type(value = CatalogRecord.SetDocument.class, name = "set-document"),
+    @JsonSubTypes.Type(value = CatalogRecord.RenameRelation.class, name = "rename-relation"),
     @JsonSubTypes.Type(value = CatalogRecord.SetOrders.class, name = "set-orders")
 })
 sealed interface CatalogRecord {
@@ -35,7 +36,10 @@ sealed interface CatalogRecord {
     record StepDone() implements CatalogRecord {
         @Override
         public void applyTo(Draft image) {
-            if (image.pending.remove(0) instanceof Step.WriteFiles written) {
+            Step done = image.pending.remove(0);
+            if (done instanceof Step.Rename rename) {
+                new RenameRelation(rename.from(), rename.to()).applyTo(image);
+            } else if (done instanceof Step.WriteFiles written) {
                 for (Step.FileEdit edit : written.edits()) {
                     DefinedFile file = image.files.getOrDefault(edit.path(), DefinedFile.original(edit.before()));
                     image.files.put(edit.path(), file.changedTo(edit.after(), false, image.revision));
@@ -98,6 +102,16 @@ sealed interface CatalogRecord {
         @Override
         public void applyTo(Draft image) {
             image.files.computeIfPresent(path, (same, file) -> file.changedTo(text, true, image.revision));
+        }
+    }
+
+    /** The two names exchange their identities, so that no two relations share one. */
+    record RenameRelation(String from, String to) implements CatalogRecord {
+        @Override
+        public void applyTo(Draft image) {
+            String moved = CatalogImage.idOf(image.identities, from);
+            image.identities.put(from, new CatalogImage.Identity(CatalogImage.idOf(image.identities, to), null));
+            image.identities.put(to, new CatalogImage.Identity(moved, from));
         }
     }
 

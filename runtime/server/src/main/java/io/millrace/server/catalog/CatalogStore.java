@@ -112,6 +112,15 @@ public final class CatalogStore implements AutoCloseable {
         }
     }
 
+    /** An edit of the files has renamed a table. This can be repeated, and does not fail. */
+    public synchronized void renamed(String from, String to) {
+        CatalogImage.Identity known = image.identities().get(to);
+        if ((known == null || !from.equals(known.formerName()))
+                && !image.pending().contains(new Step.Rename(from, to))) {
+            appendEventually(new CatalogRecord.RenameRelation(from, to));
+        }
+    }
+
     public boolean has(String pipeline, PipelineOrders.Flag flag) {
         return image.orders(pipeline).has(flag);
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = Step.DeleteTable.class, name = "delete-table"),
     @JsonSubTypes.Type(value = Step.ReplaceRows.class, name = "restore-rows"),
     @JsonSubTypes.Type(value = Step.WriteRows.class, name = "write-rows"),
+    @JsonSubTypes.Type(value = Step.Rename.class, name = "rename"),
     @JsonSubTypes.Type(value = Step.DeleteTopic.class, name = "delete-topic"),
     @JsonSubTypes.Type(value = Step.SetSequence.class, name = "set-sequence"),
     @JsonSubTypes.Type(value = Step.SetProtection.class, name = "set-protection"),
@@ -68,6 +69,9 @@ public sealed interface Step {
             return table.equals(name);
         }
     }
+
+    /** Passes the identity of a relation to its new name. */
+    record Rename(String from, String to) implements Step {}
 
     record DeleteTopic(String topic) implements Step {}
 

@@ -5,7 +5,6 @@ import io.millrace.app.verify.PortableQuery;
 import io.millrace.app.verify.TableCheck.Finding;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.engine.align.Timeline;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.VerifyControl;
@@ -101,7 +100,7 @@ final class DuckDbComparison {
     private boolean leavesInputOut() {
         ClassLoader classes = script.classLoader(factory.plans().runtime().userClasses());
         return !factory.project().states().skips(pipeline).isEmpty()
-                || PlanReader.read(script.planJson(), classes).nodes().stream()
+                || script.compiled().plan(classes).nodes().stream()
                         .flatMap(node -> node.state().stream())
                         .anyMatch(state -> state.ttlMillis() > 0);
     }

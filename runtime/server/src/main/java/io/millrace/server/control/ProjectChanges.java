@@ -27,16 +27,21 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
 /** Plans, applies and takes back changes of a running project. */
@@ -47,6 +52,7 @@ public final class ProjectChanges implements ChangeControl {
     private final VersionChange.Context context;
     private final RemotePipelines elsewhere;
     private final StateExpiry expiry;
+    private final ProjectLoop loop;
     private final Orders orders;
 
     /** Hands orders to the supervisors. */
@@ -58,8 +64,13 @@ public final class ProjectChanges implements ChangeControl {
     }
 
     public ProjectChanges(
-            ProjectPipelineFactory factory, RemotePipelines elsewhere, StateExpiry expiry, Orders orders) {
+            ProjectPipelineFactory factory,
+            ProjectLoop loop,
+            RemotePipelines elsewhere,
+            StateExpiry expiry,
+            Orders orders) {
         this.expiry = expiry;
+        this.loop = loop;
         this.factory = factory;
         this.context = factory.changeContext();
         this.elsewhere = elsewhere;
@@ -102,6 +113,32 @@ public final class ProjectChanges implements ChangeControl {
                                 factory.lifecycle().inputChanges(),
                                 factory.catalog()))
                 .plan(files, comparesRows, factory.starts()::awaitSnapshot);
+    }
+
+    @Override
+    public long revision() {
+        return loop.revisions().current();
+    }
+
+    @Override
+    public long readFiles() {
+        try {
+            loop.readFiles().get(1, TimeUnit.MINUTES);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "The files cannot be read while an earlier change is not finished",
+                    "See 'millrace status'.",
+                    e);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+        return revision();
+    }
+
+    @Override
+    public List<String> awaitRevision(long revision, Duration timeout) {
+        return loop.revisions().awaitReached(revision, timeout);
     }
 
     @Override

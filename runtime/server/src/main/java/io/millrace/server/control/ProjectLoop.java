@@ -19,10 +19,12 @@ import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.server.catalog.CatalogController;
+import io.millrace.server.catalog.CatalogImage;
 import io.millrace.server.catalog.CatalogLog;
 import io.millrace.server.catalog.PipelineOrders;
 import io.millrace.server.catalog.WorkingCopy;
 import io.millrace.server.change.StateExpiry;
+import io.millrace.server.image.ProjectImage;
 import io.millrace.server.plan.ProjectWatcher;
 import io.millrace.server.project.Failures;
 import io.millrace.server.project.Notices;
@@ -66,6 +68,7 @@ public final class ProjectLoop implements AutoCloseable {
     private final Notices notices;
     private final CatalogController controller;
     private final ProjectWatcher files;
+    private final Revisions revisions;
     private final HostedPipelines jobs;
     private final RemoteRebuilds rebuilds;
     private Map<String, List<PlannedTable>> shownElsewhere = Map.of();
@@ -85,6 +88,9 @@ public final class ProjectLoop implements AutoCloseable {
     private final Queue<Decision> decided = new ConcurrentLinkedQueue<>();
 
     private final Semaphore wakeups = new Semaphore(0);
+
+    /** They complete when the pipelines have been given the files as they were at that time. */
+    private final Queue<CompletableFuture<Void>> fileRequests = new ConcurrentLinkedQueue<>();
 
     /** Decisions whose effect on the layers the next look applies; of the watching thread. */
     private final List<Decision> unanswered = new ArrayList<>();
@@ -113,9 +119,17 @@ public final class ProjectLoop implements AutoCloseable {
         this.supervisors = supervisors;
         this.elsewhere = elsewhere;
         this.notices = notices;
+        this.revisions = new Revisions(supervisors);
         this.steps = new RetriedSteps(notices, System::nanoTime);
         this.controller = new CatalogController(
-                factory.catalog(), copy, new StepRunner(factory, this::followDdl), text -> notices.say(null, text));
+                factory.catalog(),
+                copy,
+                new StepRunner(factory, this::followDdl, () -> {
+                    if (lastCatalog != null) {
+                        publish();
+                    }
+                }),
+                text -> notices.say(null, text));
         this.files = new ProjectWatcher(factory.project(), elsewhere, factory.plans(), this::fileRead);
         this.jobs = new HostedPipelines(factory, supervisors);
         this.rebuilds = new RemoteRebuilds(
@@ -168,6 +182,7 @@ public final class ProjectLoop implements AutoCloseable {
         showElsewhere();
         factory.editable().activate();
         steps.attempt(FOLLOW_JOBS, () -> elsewhere.link(jobs));
+        publish();
         return all;
     }
 
@@ -177,6 +192,7 @@ public final class ProjectLoop implements AutoCloseable {
         schemas = new SchemaFollower(
                 factory.project().folder(), factory.plans().runtime(), text -> notices.say(null, text));
         takeUp(factory.plans().catalog());
+        revisions.started();
         Threads.startDaemon("sql-files", liveness.vital(() -> follow(expiry, statuses)));
     }
 
@@ -194,9 +210,33 @@ public final class ProjectLoop implements AutoCloseable {
         return lastCatalog;
     }
 
-    /** Why a step fails; null if none does. */
-    public @Nullable String problem() {
-        return steps.problem();
+    public Revisions revisions() {
+        return revisions;
+    }
+
+    /** The definitions change only when no change is half done. */
+    private void publish() {
+        ProjectImage last = revisions.image();
+        CatalogImage recorded = factory.catalog().image();
+        boolean isHalfDone = !recorded.pending().isEmpty();
+        String problem = steps.problem();
+        revisions.publish(new ProjectImage(
+                0,
+                last != null && isHalfDone
+                        ? last.definitions()
+                        : factory.plans().catalog(),
+                last != null && isHalfDone ? last.recorded() : recorded,
+                factory.servedTables().policies(),
+                factory.plans().hosted(),
+                problem != null ? problem : factory.editable().problem()));
+    }
+
+    /** Has the files read at once. From any thread. */
+    CompletableFuture<Void> readFiles() {
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        fileRequests.add(read);
+        wakeups.release();
+        return read;
     }
 
     private void follow(StateExpiry expiry, Supplier<List<PipelineStatus>> statuses) {
@@ -210,6 +250,9 @@ public final class ProjectLoop implements AutoCloseable {
                         steps.attemptNow(FOLLOW_CATALOG, controller::advance);
                     }
                     followDecisions();
+                    if (!fileRequests.isEmpty()) {
+                        break;
+                    }
                 }
             } catch (InterruptedException e) {
                 return;
@@ -229,6 +272,7 @@ public final class ProjectLoop implements AutoCloseable {
                                 System.currentTimeMillis(),
                                 System.nanoTime()));
             }
+            publish();
             steps.attempt(
                     "report progress",
                     () -> catchUp.look(
@@ -244,7 +288,10 @@ public final class ProjectLoop implements AutoCloseable {
         List<Runnable> acknowledgements = new ArrayList<>();
         boolean knowsDeployments = steps.attempt(
                 "read the deployments to clusters", () -> acknowledgements.add(elsewhere.acknowledgement()));
-        boolean knowsFiles = steps.attempt("read the project's files", () -> enqueue(files.look()));
+        List<CompletableFuture<Void>> requests = List.copyOf(fileRequests);
+        boolean knowsFiles = steps.attempt(
+                "read the project's files", () -> enqueue(requests.isEmpty() ? files.look() : files.lookAtOnce()));
+        publish();
         knowsDeployments &= applyChanges();
         boolean isCurrent = knowsDeployments && knowsFiles && unapplied.isEmpty();
         if (isCurrent) {
@@ -263,6 +310,9 @@ public final class ProjectLoop implements AutoCloseable {
             }
         });
         layoutNotes = notes;
+        publish();
+        fileRequests.removeAll(requests);
+        requests.forEach(request -> request.complete(null));
         return isCurrent;
     }
 
@@ -442,9 +492,10 @@ public final class ProjectLoop implements AutoCloseable {
         }
         synchronized (this) {
             if (!isClosed) {
-                supervisors
-                        .computeIfAbsent(pipeline.name(), added -> new Supervisor(added, factory, notices))
-                        .save(pipeline.file()::source, notice);
+                Supervisor supervisor = supervisors.computeIfAbsent(
+                        pipeline.name(), added -> new Supervisor(added, factory, notices, revisions::progressed));
+                revisions.ordering(supervisor);
+                supervisor.save(pipeline.file()::source, notice);
             }
         }
     }

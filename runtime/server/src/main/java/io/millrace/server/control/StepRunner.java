@@ -14,10 +14,12 @@ final class StepRunner implements CatalogController.Effects {
     private final ProjectPipelineFactory factory;
     private final Consumer<Set<String>> followFiles;
     private final Set<String> changedFiles = new TreeSet<>();
+    private final Runnable publish;
     private boolean isUnsettled;
 
     /** @param followFiles hands the files with these paths to the pipelines and tables */
-    StepRunner(ProjectPipelineFactory factory, Consumer<Set<String>> followFiles) {
+    StepRunner(ProjectPipelineFactory factory, Consumer<Set<String>> followFiles, Runnable publish) {
+        this.publish = publish;
         this.factory = factory;
         this.followFiles = followFiles;
     }
@@ -25,7 +27,7 @@ final class StepRunner implements CatalogController.Effects {
     @Override
     public void run(Step step) {
         if (step instanceof Step.DeleteTable delete) {
-            settle(); // its writer has to end first
+            followFiles(); // its writer has to end first
             factory.editable().remove(delete.table());
             factory.deleteTable(delete.pipeline(), delete.table());
         } else if (step instanceof Step.ReplaceRows replace) {
@@ -39,11 +41,11 @@ final class StepRunner implements CatalogController.Effects {
         } else if (step instanceof Step.SetSequence set) {
             factory.editable().sequences().move(set.name(), set.position());
         } else if (step instanceof Step.SetProtection set) {
-            settle();
+            followFiles();
             factory.policies().changeDurably(now -> now.with(set.table(), set.protection()));
         } else {
             Step.DropPolicy drop = (Step.DropPolicy) step;
-            settle();
+            followFiles();
             factory.policies().changeDurably(now -> now.withoutPolicy(drop.table(), drop.policy()));
         }
     }
@@ -66,6 +68,11 @@ final class StepRunner implements CatalogController.Effects {
 
     @Override
     public void settle() {
+        followFiles();
+        publish.run();
+    }
+
+    private void followFiles() {
         if (isUnsettled) {
             followFiles.accept(Set.copyOf(changedFiles));
             changedFiles.clear();

@@ -11,6 +11,7 @@ import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.pipeline.PipelineStatus.State;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.server.control.Revisions;
 import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.server.running.RunningSql;
 import io.millrace.server.supervisor.NextVersion;
@@ -21,18 +22,14 @@ import io.millrace.sql.text.SqlState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Waits until pipelines run what a client has defined, and passes its decisions on. Its methods throw {@code SqlFailure}. Thread-safe. */
 public final class DdlPipelines {
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    /** A reader fails and is retried while a table that it reads is being replaced. */
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private final Revisions revisions;
 
     private final ProjectPipelineFactory factory;
     private final Function<String, @Nullable Supervisor> supervisors;
@@ -40,11 +37,13 @@ public final class DdlPipelines {
 
     public DdlPipelines(
             ProjectPipelineFactory factory,
+            Revisions revisions,
             Function<String, @Nullable Supervisor> supervisors,
             PipelineControl control) {
         this.factory = factory;
         this.supervisors = supervisors;
         this.control = control;
+        this.revisions = revisions;
     }
 
     /** Waits for what a committed draft has created. Returns the warnings. */
@@ -96,48 +95,52 @@ public final class DdlPipelines {
     /** Why it waits for a decision; null if it runs. */
     private @Nullable Problem awaitOutcome(String name, Runnable checkCanceled) {
         long startNanos = System.nanoTime();
-        while (true) {
-            Supervisor supervisor = supervisors.apply(name);
-            boolean isOverdue = System.nanoTime() - startNanos > RETRY_NANOS;
-            if (supervisor == null && isOverdue) {
-                throw failure(name + " does not run", "See 'millrace logs'.");
-            }
-            SupervisorState state = supervisor == null ? null : supervisor.stateAfterOrders();
-            if (supervisor != null && state != null) {
-                if (state.waiting() != null && state.fileProblem() == null) {
-                    return state.waiting();
-                }
-                requireNewest(state, isOverdue);
-                requireActive(state, isOverdue);
-                if (RunningSql.isShown(factory, supervisor, state)) {
-                    return null;
-                }
-            }
-            if (isOverdue) {
-                requireInputs(name, new HashSet<>());
-            }
-            checkCanceled.run();
-            LockSupport.parkNanos(POLL_NANOS);
+        return revisions
+                .await(() -> outcome(name, System.nanoTime() - startNanos > Revisions.RETRY_NANOS), checkCanceled)
+                .waiting();
+    }
+
+    /** Empty while it is on its way. */
+    private Optional<SupervisorState> outcome(String name, boolean isOverdue) {
+        Supervisor supervisor = supervisors.apply(name);
+        if (supervisor == null && isOverdue) {
+            throw failure(name + " does not run", "See 'millrace logs'.");
         }
+        SupervisorState state = supervisor == null ? null : supervisor.stateAfterOrders();
+        if (supervisor != null && state != null) {
+            if (state.waiting() != null && state.fileProblem() == null) {
+                return Optional.of(state);
+            }
+            requireNewest(state, isOverdue);
+            requireActive(state, isOverdue);
+            if (RunningSql.isShown(factory, supervisor, state)) {
+                return Optional.of(state);
+            }
+        }
+        if (isOverdue) {
+            requireInputs(name, new HashSet<>());
+        }
+        return Optional.empty();
     }
 
     /** Returns the warnings. Only a client that is redefining the table waits for longer than a read does. */
     private List<String> awaitCaughtUp(Pipeline pipeline, String table, Draft.Created created, Runnable checkCanceled) {
         ServedTables served = factory.servedTables();
-        while (true) {
-            List<String> warnings = awaitRunning(pipeline, created.onChange(), checkCanceled);
-            try {
-                served.read(served.find(table).stream().toList(), true);
-                return warnings;
-            } catch (MillraceException e) {
-                if (!created.redefining().contains(table)) {
-                    return List.of("Table " + table + " is still catching up with its input.");
-                }
-            }
-            requireInputs(pipeline.name(), new HashSet<>());
-            checkCanceled.run();
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+        return revisions.await(
+                () -> {
+                    List<String> warnings = awaitRunning(pipeline, created.onChange(), checkCanceled);
+                    try {
+                        served.read(served.find(table).stream().toList(), true);
+                        return Optional.of(warnings);
+                    } catch (MillraceException e) {
+                        if (!created.redefining().contains(table)) {
+                            return Optional.of(List.of("Table " + table + " is still catching up with its input."));
+                        }
+                    }
+                    requireInputs(pipeline.name(), new HashSet<>());
+                    return Optional.empty();
+                },
+                checkCanceled);
     }
 
     /** Whether somebody has stopped it. */

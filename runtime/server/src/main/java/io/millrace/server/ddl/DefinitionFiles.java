@@ -522,7 +522,11 @@ final class DefinitionFiles {
         if (moves) {
             written.add(files.deleted(own.path()));
         }
-        files.write(written, List.of());
+        files.write(
+                written,
+                ddl.kind() == ClientDdl.Kind.FUNCTION
+                        ? List.of()
+                        : List.of(new Step.Rename(nameOf(old), nameOf(renamed))));
         files.draft()
                 .created
                 .put(

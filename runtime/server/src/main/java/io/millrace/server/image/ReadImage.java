@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A project as its readers see it at one moment. Immutable.
  *
- * @param revision that of the catalog when the schema and the tables were taken
+ * @param revision that of the {@link ProjectImage} from which it was taken
  * @param tables the served tables that the project writes, by name
  * @param statuses by the names of tables
  * @param retained the names that replicas keep serving, also if they are not among the tables; null while that is not known

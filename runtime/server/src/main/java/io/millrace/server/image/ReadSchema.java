@@ -35,10 +35,18 @@ public record ReadSchema(
      * @param query empty unless it is a view among the definitions
      * @param columns of a view or source, if they are known without planning it
      * @param inputs the relations that its statements name
+     * @param id see {@link ProjectRelations#idOf}
      */
     public record Relation(
-            String name, ProjectRelations.Kind kind, String query, List<Column> columns, Set<String> inputs) {
+            String name,
+            ProjectRelations.Kind kind,
+            String query,
+            List<Column> columns,
+            Set<String> inputs,
+            String id) {
         public Relation {
+            id = id == null ? name : id; // the first release published none
+
             Objects.requireNonNull(name);
             Objects.requireNonNull(kind);
             columns = List.copyOf(columns);

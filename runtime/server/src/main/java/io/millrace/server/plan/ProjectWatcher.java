@@ -88,6 +88,11 @@ public final class ProjectWatcher {
         return report(folder.look());
     }
 
+    /** The same without waiting for an editor to finish. */
+    public List<Change> lookAtOnce() {
+        return report(folder.lookAtOnce());
+    }
+
     /** The same for the files that DDL has just changed. */
     public List<Change> lookAt(Set<String> paths) {
         return report(folder.readNow(paths));

@@ -163,7 +163,7 @@ public final class ProjectGraph {
     /** Whether readers see the tables of this version of a pipeline. */
     public boolean shows(String pipeline, PlannedScript script) {
         PlannedScript now = shown.get(pipeline);
-        return now != null && now.planJson().equals(script.planJson());
+        return now != null && now.compiled().equals(script.compiled());
     }
 
     /** Flink has no epochs to take whole, so readers follow these tables as they follow any topic. */

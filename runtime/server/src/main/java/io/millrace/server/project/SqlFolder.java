@@ -113,6 +113,16 @@ public final class SqlFolder {
         }
     }
 
+    /** Like {@link #look}, for a user who has said that the files are complete. */
+    public List<Change> lookAtOnce() {
+        nextSearchNanos = System.nanoTime();
+        List<Change> changes = new ArrayList<>();
+        for (int i = 0; i < LOOKS_AT_NOTHING; i++) {
+            changes.addAll(look());
+        }
+        return changes;
+    }
+
     /** @throws MillraceException if there is no such folder */
     public static void require(Path folder) {
         if (!Files.isDirectory(folder)) {

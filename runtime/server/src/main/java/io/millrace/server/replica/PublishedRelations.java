@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** The relations of a replica. It computes plain views over served tables, and reads no source and runs no user code. */
 final class PublishedRelations implements ProjectRelations {
@@ -39,6 +40,7 @@ final class PublishedRelations implements ProjectRelations {
             long tablesRevision,
             ReadDefinitions definitions,
             RelationInputs inputs,
+            Map<String, String> ids,
             Map<String, TableDescriptor> columns,
             Map<String, PlannedScript> plans) {
         Known(ReadSchema schema, long tablesRevision, ReadDefinitions definitions) {
@@ -47,6 +49,9 @@ final class PublishedRelations implements ProjectRelations {
                     tablesRevision,
                     definitions,
                     ReadSchema.inputsOf(schema.relations()),
+                    schema.relations().stream()
+                            .collect(Collectors.toMap(
+                                    ReadSchema.Relation::name, ReadSchema.Relation::id, (first, second) -> first)),
                     new ConcurrentHashMap<>(),
                     new ConcurrentHashMap<>());
         }
@@ -87,6 +92,11 @@ final class PublishedRelations implements ProjectRelations {
                 .map(each -> new Relation(
                         each.name(), each.kind(), each.query(), now.columns().get(each.name())))
                 .toList();
+    }
+
+    @Override
+    public String idOf(String relation) {
+        return known.ids().getOrDefault(relation, relation);
     }
 
     @Override

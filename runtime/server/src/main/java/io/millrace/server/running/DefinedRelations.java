@@ -22,6 +22,7 @@ import io.millrace.planner.text.StatementKind;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.server.image.ProjectImage;
 import io.millrace.server.project.ProjectGraph;
 import io.millrace.server.project.ProjectPlans;
 import io.millrace.sql.table.ProjectRelations;
@@ -51,6 +52,7 @@ public final class DefinedRelations implements ProjectRelations {
     private static final String QUERY_FILE = "$query.sql";
 
     private final Supplier<@Nullable ProjectPipelineFactory> started;
+    private final Supplier<ProjectImage> images;
     private final Semaphore scans;
     private final UncommittedTables uncommitted;
 
@@ -83,30 +85,36 @@ public final class DefinedRelations implements ProjectRelations {
     }
 
     /** @param started gives null until the project has started */
-    public DefinedRelations(Supplier<@Nullable ProjectPipelineFactory> started) {
-        this(started, new Semaphore(QueryScan.MAX_OPEN), null, UncommittedTables.NONE);
+    public DefinedRelations(Supplier<@Nullable ProjectPipelineFactory> started, Supplier<ProjectImage> images) {
+        this(started, images, new Semaphore(QueryScan.MAX_OPEN), null, UncommittedTables.NONE);
     }
 
     private DefinedRelations(
             Supplier<@Nullable ProjectPipelineFactory> started,
+            Supplier<ProjectImage> images,
             Semaphore scans,
             @Nullable Known pinned,
             UncommittedTables uncommitted) {
         this.uncommitted = uncommitted;
         this.started = started;
+        this.images = images;
         this.scans = scans;
         this.pinned = pinned;
     }
 
     @Override
     public ProjectRelations pinned() {
-        Known now = known();
-        return now == null ? ProjectRelations.NONE : new DefinedRelations(started, scans, now, uncommitted);
+        if (started.get() == null) {
+            return ProjectRelations.NONE;
+        }
+        ProjectImage image = images.get();
+        return new DefinedRelations(started, () -> image, scans, known(() -> image), uncommitted);
     }
 
     /** The relations as a transaction has defined them. */
     public ProjectRelations of(ProjectCatalog catalog, UncommittedTables tables) {
-        return new DefinedRelations(started, scans, new Known(Objects.requireNonNull(started.get()), catalog), tables);
+        return new DefinedRelations(
+                started, images, scans, new Known(Objects.requireNonNull(started.get()), catalog), tables);
     }
 
     @Override
@@ -115,11 +123,15 @@ public final class DefinedRelations implements ProjectRelations {
     }
 
     private @Nullable Known known() {
+        return known(images);
+    }
+
+    private @Nullable Known known(Supplier<ProjectImage> image) {
         ProjectPipelineFactory factory = started.get();
         if (factory == null || pinned != null) {
             return pinned;
         }
-        ProjectCatalog catalog = factory.plans().catalog();
+        ProjectCatalog catalog = image.get().definitions();
         return known.updateAndGet(
                 last -> last != null && last.catalog().equals(catalog) ? last : new Known(factory, catalog));
     }
@@ -157,6 +169,11 @@ public final class DefinedRelations implements ProjectRelations {
                                 each.query(),
                                 now.columns().get(each.name())))
                         .toList();
+    }
+
+    @Override
+    public String idOf(String relation) {
+        return images.get().recorded().idOf(relation);
     }
 
     @Override

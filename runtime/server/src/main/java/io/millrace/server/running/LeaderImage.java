@@ -18,6 +18,7 @@ import io.millrace.serve.table.TableState;
 import io.millrace.server.catalog.CatalogImage;
 import io.millrace.server.image.ImageLog;
 import io.millrace.server.image.ImageSource;
+import io.millrace.server.image.ProjectImage;
 import io.millrace.server.image.ReadImage;
 import io.millrace.server.image.ReadRules;
 import io.millrace.server.image.ReadSchema;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ public final class LeaderImage implements ImageSource {
 
     private final String projectId;
     private final ProjectPipelineFactory factory;
+    private final Supplier<ProjectImage> images;
     private final Timeline timeline;
     private final TableWarnings conditions;
     private final BooleanSupplier isStarting;
@@ -58,6 +61,7 @@ public final class LeaderImage implements ImageSource {
     /** @param names those of the relations that may be served; null if a file cannot be read */
     private record KnownSchema(
             ProjectCatalog catalog,
+            Map<String, CatalogImage.Identity> identities,
             long tablesRevision,
             ReadSchema schema,
             @Nullable Set<String> names) {}
@@ -65,11 +69,13 @@ public final class LeaderImage implements ImageSource {
     public LeaderImage(
             String projectId,
             ProjectPipelineFactory factory,
+            Supplier<ProjectImage> images,
             TableWarnings conditions,
             BooleanSupplier isStarting,
             boolean hasStrictDialect) {
         this.projectId = projectId;
         this.factory = factory;
+        this.images = images;
         this.timeline = factory.graph().timeline();
         this.conditions = conditions;
         this.isStarting = isStarting;
@@ -84,8 +90,10 @@ public final class LeaderImage implements ImageSource {
     @Override
     public @Nullable ReadImage capture() {
         CatalogImage before = factory.catalog().image();
-        if (before.transactions().isEmpty() && !before.hasUnfinishedChange()) {
-            ReadImage image = current(before.revision());
+        ProjectImage project = images.get();
+        if (!before.hasUnfinishedChange()
+                && project.definitions().equals(factory.plans().catalog())) {
+            ReadImage image = current(project);
             // DDL is recorded before it takes effect, so an unchanged revision shows that none has begun meanwhile.
             if (factory.catalog().image().revision() == before.revision()) {
                 committed = image;
@@ -100,9 +108,9 @@ public final class LeaderImage implements ImageSource {
                         statuses(last.tables().keySet(), this::publishedPoint));
     }
 
-    private ReadImage current(long revision) {
+    private ReadImage current(ProjectImage project) {
         boolean hasStarted = !isStarting.getAsBoolean();
-        KnownSchema known = schema(hasStarted);
+        KnownSchema known = schema(project, hasStarted);
         List<ServedTable> written = factory.written();
         RowPolicies policies = factory.servedTables().policies();
         Map<String, ReadImage.Table> tables = new HashMap<>();
@@ -110,7 +118,7 @@ public final class LeaderImage implements ImageSource {
         // A rename of an editable table that waits is recognized by the entry of the old name.
         boolean isSettled = hasStarted && factory.editable().problem() == null;
         return new ReadImage(
-                revision,
+                project.revision(),
                 known.schema(),
                 tables,
                 statuses(tables.keySet(), this::publishedPoint),
@@ -118,18 +126,22 @@ public final class LeaderImage implements ImageSource {
     }
 
     /** Plans add the columns of sources. While the project starts they arrive constantly, so they are taken once, afterwards. */
-    private KnownSchema schema(boolean hasStarted) {
-        ProjectCatalog catalog = factory.plans().catalog();
+    private KnownSchema schema(ProjectImage project, boolean hasStarted) {
+        ProjectCatalog catalog = project.definitions();
         long tablesRevision = hasStarted ? factory.servedTables().revision() : -1;
         KnownSchema known = schema;
-        if (known == null || !known.catalog().equals(catalog) || known.tablesRevision() != tablesRevision) {
-            ReadSchema taken = schemaOf(catalog);
+        if (known == null
+                || !known.catalog().equals(catalog)
+                || known.tablesRevision() != tablesRevision
+                || !known.identities().equals(project.recorded().identities())) {
+            ReadSchema taken = schemaOf(catalog, project.recorded());
             Set<String> names = taken.relations().stream()
                     .filter(relation -> relation.kind() != ProjectRelations.Kind.VIEW)
                     .map(ReadSchema.Relation::name)
                     .collect(Collectors.toUnmodifiableSet());
             known = new KnownSchema(
                     catalog,
+                    project.recorded().identities(),
                     tablesRevision,
                     taken,
                     catalog.files().stream().allMatch(file -> file.error() == null) ? names : null);
@@ -139,7 +151,7 @@ public final class LeaderImage implements ImageSource {
         return known;
     }
 
-    private ReadSchema schemaOf(ProjectCatalog catalog) {
+    private ReadSchema schemaOf(ProjectCatalog catalog, CatalogImage recorded) {
         PortableDefinitions definitions = catalog.forReads().portable();
         RelationInputs inputs = new RelationInputs(catalog);
         Map<String, PlannedTable> planned = new HashMap<>();
@@ -153,7 +165,8 @@ public final class LeaderImage implements ImageSource {
                         relation.kind().isServed()
                                 ? List.of()
                                 : columns(catalog, relation.name(), planned.get(relation.name())),
-                        inputs.direct(relation.name())))
+                        inputs.direct(relation.name()),
+                        recorded.idOf(relation.name())))
                 .toList();
         Map<String, String> variables = factory.project().variables();
         return new ReadSchema(

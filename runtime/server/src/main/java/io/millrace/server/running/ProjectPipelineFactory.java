@@ -26,6 +26,7 @@ import io.millrace.server.change.DroppedState;
 import io.millrace.server.change.HeldVersions;
 import io.millrace.server.change.Inheritance;
 import io.millrace.server.change.Predecessors;
+import io.millrace.server.change.RenamedTable;
 import io.millrace.server.change.StateCheck;
 import io.millrace.server.change.StoredFacts;
 import io.millrace.server.change.VersionChange;
@@ -110,11 +111,16 @@ public final class ProjectPipelineFactory implements PipelineFactory {
         this.changes = new VersionChanges(context, plans, graph, stored);
         this.predecessors = changes.predecessors();
         this.inheritance = new Inheritance(context, predecessors);
-        this.starts = new VersionStarts(context, this::acceptForReadersOf, policies, notices);
+        this.starts = new VersionStarts(context, this::acceptForReadersOf, this::renamed, notices);
         this.stateCheck = new StateCheck(runtime, project, catalog);
         this.pipelines = new StoredPipelines(this, changes, inheritance, stateCheck, notices);
         this.lifecycle = new VersionLifecycle<>(catalog, pipelines, System::nanoTime);
         this.editable = new EditableTables(this, served, notices);
+    }
+
+    private void renamed(RenamedTable table) {
+        policies.rename(table);
+        catalog.renamed(table.from().name(), table.to().name());
     }
 
     public VersionChange.Context changeContext() {
@@ -263,7 +269,7 @@ public final class ProjectPipelineFactory implements PipelineFactory {
     /** Has reads of served tables agree on points (see {@link ProjectReads}), and pipelines wait for their tables. */
     public void alignReads(Function<String, @Nullable Supervisor> supervisors, RemotePipelines elsewhere) {
         served.setReadPoints(
-                new ProjectReads(graph.timeline(), served, new TableWarnings(graph, catalog, supervisors, elsewhere)));
+                new ProjectReads(graph.timeline(), served, new TableWarnings(graph, supervisors, elsewhere)));
         graph.timeline().holdWritersWhile(served::isBehind);
     }
 

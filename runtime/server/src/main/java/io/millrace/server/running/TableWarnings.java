@@ -5,7 +5,6 @@ import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.table.TableDescriptor;
-import io.millrace.server.catalog.CatalogStore;
 import io.millrace.server.image.TableCondition;
 import io.millrace.server.project.ProjectGraph;
 import io.millrace.server.project.RemotePipelines;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class TableWarnings {
 
     private final Timeline timeline;
-    private final CatalogStore catalog;
+
     private final LayeredFreshness layers;
     private final Function<String, @Nullable Supervisor> supervisors;
     private final RemotePipelines elsewhere;
@@ -37,12 +36,10 @@ public final class TableWarnings {
 
     /** @param supervisors by pipeline */
     public TableWarnings(
-            ProjectGraph graph,
-            CatalogStore catalog,
-            Function<String, @Nullable Supervisor> supervisors,
-            RemotePipelines elsewhere) {
+            ProjectGraph graph, Function<String, @Nullable Supervisor> supervisors, RemotePipelines elsewhere) {
+
         this.timeline = graph.timeline();
-        this.catalog = catalog;
+
         this.layers = graph.freshness();
         this.supervisors = supervisors;
         this.elsewhere = elsewhere;

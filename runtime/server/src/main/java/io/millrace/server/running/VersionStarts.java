@@ -36,7 +36,7 @@ public final class VersionStarts {
     private final StateTransitions transitions;
     private final AppendOnlyTables appendOnly;
     private final Consumer<List<PlannedTable>> acceptForReaders;
-    private final PolicyEnforcer policies;
+    private final Consumer<RenamedTable> onRename;
     private final Notices notices;
     private final TableCopy copies;
 
@@ -51,9 +51,9 @@ public final class VersionStarts {
     VersionStarts(
             VersionChange.Context context,
             Consumer<List<PlannedTable>> acceptForReaders,
-            PolicyEnforcer policies,
+            Consumer<RenamedTable> onRename,
             Notices notices) {
-        this.policies = policies;
+        this.onRename = onRename;
         this.acceptForReaders = acceptForReaders;
         this.context = context;
         this.transitions = context.transitions();
@@ -103,7 +103,7 @@ public final class VersionStarts {
         Set<String> replaced = new TreeSet<>(maintained);
         if (change != null) {
             replaced.removeAll(change.continued());
-            change.renamedTables().forEach(policies::rename);
+            change.renamedTables().forEach(onRename);
             copyRenamed(pipeline, change);
         }
         boolean resumes = appendOnly.resumes(pipeline, script);

@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ public final class Supervisor implements AutoCloseable {
     private final Queue<Queued> orders = new ConcurrentLinkedQueue<>();
     private final Liveness.Watch liveness;
     private final Runnable vitalStep;
+    private final Runnable onProgress;
     private final Job job;
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Object lock = new Object();
@@ -55,12 +57,15 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    public Supervisor(String name, PipelineFactory factory, Notices notices) {
-        this(name, factory, notices, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    /** @param onProgress runs after each order and tick; it must not block */
+    public Supervisor(String name, PipelineFactory factory, Notices notices, Runnable onProgress) {
+        this(name, factory, notices, onProgress, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     /** @param monotonicMillis the clock for pauses between attempts */
-    Supervisor(String name, PipelineFactory factory, Notices notices, LongSupplier monotonicMillis) {
+    Supervisor(
+            String name, PipelineFactory factory, Notices notices, Runnable onProgress, LongSupplier monotonicMillis) {
+        this.onProgress = onProgress;
         this.name = name;
         this.monotonicMillis = monotonicMillis;
         this.factory = factory;
@@ -184,6 +189,7 @@ public final class Supervisor implements AutoCloseable {
 
     private long step() {
         vitalStep.run();
+        onProgress.run();
         if (!orders.isEmpty()) {
             return 0;
         }
@@ -279,6 +285,21 @@ public final class Supervisor implements AutoCloseable {
                                 || state.next() != null
                                 || state.isTakingOver()
                                 || (run != null && !run.isShown())));
+    }
+
+    /** The same, unless its next version has failed. */
+    public boolean isCatchingUp() {
+        NextVersion next = driver.view().state().next();
+        return isChanging() && (next == null || next.problem() == null);
+    }
+
+    /** Whether one of its versions has failed, and is going to be started again. */
+    public boolean isRetried() {
+        SupervisorState state = driver.view().state();
+        NextVersion next = state.next();
+        return Stream.concat(
+                        Stream.ofNullable(state.problem()), Stream.ofNullable(next == null ? null : next.problem()))
+                .anyMatch(problem -> problem.retryAtMillis() != null);
     }
 
     /** See {@link RunningPipeline#settleOnClose}. */

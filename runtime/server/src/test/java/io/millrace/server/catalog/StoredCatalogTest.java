@@ -63,6 +63,17 @@ class StoredCatalogTest {
     }
 
     @Test
+    void readsIdentities() {
+        CatalogImage image = CatalogEntry.replay(
+                Stream.of("""
+                {"format":1,"revision":1,"records":[],"snapshot":{"revision":1,"files":{},"documents":{},"transactions":{},
+                  "pipelines":{"p":{"flags":["RESTARTS"],"choice":null}},"pending":[{"type":"rename","from":"b","to":"c"}],
+                  "identities":{"a":{"id":"b","formerName":null},"b":{"id":"a","formerName":"a"}}}}""", """
+                {"format":1,"revision":2,"snapshot":null,"records":[{"type":"step-done"},{"type":"rename-relation","from":"c","to":"d"}]}""").map(json -> json.getBytes(UTF_8)).toList());
+        assertThat(Stream.of("a", "b", "c", "d", "e").map(image::idOf)).containsExactly("b", "c", "d", "a", "e");
+    }
+
+    @Test
     void ignoresLateEntriesAndRefusesGapsAndNewerFormats() {
         assertThat(CatalogEntry.replay(List.of(ENTRIES.get(0), ENTRIES.get(1), ENTRIES.get(0), ENTRIES.get(1))))
                 .isEqualTo(CatalogEntry.replay(ENTRIES));

@@ -28,7 +28,7 @@ class SupervisorTest {
 
     private final FakePipelineFactory factory = new FakePipelineFactory();
     private final List<String> said = new CopyOnWriteArrayList<>();
-    private Supervisor supervisor = new Supervisor("shop", factory, (name, text) -> said.add(text));
+    private Supervisor supervisor = new Supervisor("shop", factory, (name, text) -> said.add(text), () -> {});
 
     @AfterEach
     void close() {
@@ -39,7 +39,7 @@ class SupervisorTest {
     private AtomicLong useManualClock() {
         AtomicLong millis = new AtomicLong();
         supervisor.close();
-        supervisor = new Supervisor("shop", factory, (name, text) -> said.add(text), millis::get);
+        supervisor = new Supervisor("shop", factory, (name, text) -> said.add(text), () -> {}, millis::get);
         return millis;
     }
 

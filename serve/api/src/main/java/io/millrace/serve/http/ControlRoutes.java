@@ -7,12 +7,14 @@ import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.StatusSampler;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ControlRoutes {
 
     private static final String APPLY = "apply";
+    private static final long MAX_WAIT_SECONDS = 60;
 
     private final PipelineControl control;
     private final StatusSampler sampler;
@@ -30,7 +33,10 @@ final class ControlRoutes {
     }
 
     /** The pipeline after what was asked for. */
-    record Outcome(String name, PipelineStatus.State state, PipelineStatus.@Nullable Problem problem) {}
+    record Outcome(String name, PipelineStatus.State state, PipelineStatus.@Nullable Problem problem, long revision) {}
+
+    /** @param changing the pipelines that have yet to reach it */
+    record Revision(long revision, List<String> changing) {}
 
     /** The same after a rewind. */
     record Rewound(
@@ -38,11 +44,23 @@ final class ControlRoutes {
             PipelineStatus.State state,
             PipelineStatus.@Nullable Problem problem,
             long pointMillis,
-            List<String> notes) {}
+            List<String> notes,
+            long revision) {}
 
     List<Route> routes() {
         return List.of(
                 Route.post("/api/plan", this::plan),
+                Route.post(
+                        "/api/revisions",
+                        context -> awaitRevision(context, () -> changes().readFiles())),
+                Route.get(
+                        "/api/revisions/{revision}",
+                        context -> awaitRevision(
+                                context,
+                                () -> number(
+                                        "revision",
+                                        context.pathParam("revision"),
+                                        changes().revision()))),
                 Route.get("/api/history", this::removed),
                 Route.get("/api/pipelines/{name}/history", this::history),
                 Route.post("/api/pipelines/{name}/rewind", this::rewind),
@@ -65,7 +83,7 @@ final class ControlRoutes {
                     ? changes().resetAndResend(name)
                     : control.apply(name, action);
         });
-        JsonResponses.answer(context, new Outcome(after.name(), after.state(), after.problem()));
+        JsonResponses.answer(context, new Outcome(after.name(), after.state(), after.problem(), revision()));
     }
 
     private void rewind(Context context) {
@@ -81,7 +99,31 @@ final class ControlRoutes {
                                 flag(context, "keep-appended"))));
         PipelineStatus after = done.status();
         JsonResponses.answer(
-                context, new Rewound(after.name(), after.state(), after.problem(), done.pointMillis(), done.notes()));
+                context,
+                new Rewound(
+                        after.name(), after.state(), after.problem(), done.pointMillis(), done.notes(), revision()));
+    }
+
+    private long revision() {
+        ChangeControl changes = control.changes();
+        return changes == null ? 0 : changes.revision();
+    }
+
+    private void awaitRevision(Context context, LongSupplier revision) {
+        JsonResponses.answer(context, change(context, () -> {
+            long seconds =
+                    number("wait", Objects.requireNonNullElse(context.queryParam("wait"), "0"), MAX_WAIT_SECONDS);
+            long wanted = revision.getAsLong();
+            return new Revision(wanted, changes().awaitRevision(wanted, Duration.ofSeconds(seconds)));
+        }));
+    }
+
+    private static long number(String name, String text, long max) {
+        if (!text.matches("\\d{1,18}") || Long.parseLong(text) > max) {
+            throw new ApiException(
+                    400, "bad_request", name + " must be a whole number from 0 to " + max + ", not '" + text + "'", "");
+        }
+        return Long.parseLong(text);
     }
 
     private void history(Context context) {

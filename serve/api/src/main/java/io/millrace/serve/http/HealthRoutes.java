@@ -1,5 +1,6 @@
 package io.millrace.serve.http;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.javalin.http.Context;
 import io.millrace.base.DiskSpace;
 import io.millrace.base.Liveness;
@@ -63,8 +64,16 @@ final class HealthRoutes {
      * @param status with {@code problem}, the most serious finding
      * @param server all findings that are not about one pipeline, most serious first
      * @param pipelines those that do not run as they should
+     * @param tables what reads are warned of, which includes the effects of a stop
      */
-    record Health(String status, @Nullable String problem, List<Finding> server, List<Troubled> pipelines) {}
+    record Health(
+            String status,
+            @Nullable String problem,
+            List<Finding> server,
+            List<Troubled> pipelines,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Warning> tables) {}
+
+    record Warning(String name, String problem) {}
 
     record Finding(String status, String problem) {}
 
@@ -77,7 +86,7 @@ final class HealthRoutes {
         return List.of(
                 Route.get("/health", this::health),
                 Route.get("/ready", this::ready),
-                Route.get("/health/live", context -> answer(context, liveness(), List.of())));
+                Route.get("/health/live", context -> answer(context, liveness(), List.of(), List.of())));
     }
 
     private static List<Finding> liveness() {
@@ -96,7 +105,7 @@ final class HealthRoutes {
                 .map(table -> table.descriptor().name())
                 .toList();
         add(findings, STARTING, loading.isEmpty() ? null : "being read: " + String.join(", ", loading));
-        answer(context, findings, List.of());
+        answer(context, findings, List.of(), List.of());
     }
 
     private void health(Context context) {
@@ -120,7 +129,15 @@ final class HealthRoutes {
         VerifyControl verified = verifications.get();
         add(findings, "tables differ", verified == null ? null : verified.problem());
         add(findings, STARTING, troubled.isEmpty() ? project.startup() : null);
-        answer(context, findings, troubled);
+        List<Warning> warnings = tables.all().stream()
+                .flatMap(table -> tables.staleness(table).stream()
+                        .map(text -> new Warning(table.descriptor().name(), text)))
+                .toList();
+        answer(
+                context,
+                findings,
+                troubled,
+                warnings.isEmpty() || rights.of(context).mayReadAll() ? warnings : List.of());
     }
 
     private Stream<String> policyProblems() {
@@ -142,13 +159,13 @@ final class HealthRoutes {
         }
     }
 
-    private void answer(Context context, List<Finding> server, List<Troubled> troubled) {
+    private void answer(Context context, List<Finding> server, List<Troubled> troubled, List<Warning> warnings) {
         if (server.isEmpty() && troubled.isEmpty()) {
-            JsonResponses.answer(context, new Health("ok", null, server, troubled));
+            JsonResponses.answer(context, new Health("ok", null, server, troubled, warnings));
             return;
         }
         Finding worst = server.isEmpty() ? worstOf(troubled) : server.get(0);
-        Health health = new Health(worst.status(), worst.problem(), server, troubled);
+        Health health = new Health(worst.status(), worst.problem(), server, troubled, warnings);
         boolean mayQuoteData = !troubled.isEmpty() || project.problem() != null;
         context.status(503);
         UserRights user = rights.of(context);

@@ -2,6 +2,7 @@ package io.millrace.serve.pipeline;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,6 +13,15 @@ import org.jspecify.annotations.Nullable;
  * {@link io.millrace.data.MillraceException} if it refuses.
  */
 public interface ChangeControl {
+    /** It includes all commands that have returned, and all files that have been read. */
+    long revision();
+
+    /** Reads the project's files at once, and returns a revision that includes them. */
+    long readFiles();
+
+    /** Waits until each pipeline runs the version of a revision, has failed, or needs a decision. Returns the names of the others when the time is up. */
+    List<String> awaitRevision(long revision, Duration timeout);
+
     /**
      * What the project's files would change. Nothing is changed by asking.
      *

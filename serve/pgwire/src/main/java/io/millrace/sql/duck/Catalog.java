@@ -1,6 +1,7 @@
 package io.millrace.sql.duck;
 
 import static io.millrace.optimizer.logical.Lists.map;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.base.SearchPath;
 import io.millrace.kafka.ServedIndex;
@@ -29,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,11 +46,14 @@ final class Catalog {
     private static final int IDS_PER_TABLE = 3;
 
     private static final int FIRST_ID = 16_384;
+    private static final int ID_SLOTS = 300_000_000;
     private static final int PUBLIC_ID = 2_200;
 
     private final Connection connection;
     private final CatalogRelations relations;
     private final Map<String, Integer> ids = new HashMap<>();
+    private final Set<Integer> usedIds = new HashSet<>();
+    private Map<String, String> identities = Map.of();
     private List<TableDescriptor> shown = List.of();
     private List<TableDescriptor> shownTables = List.of();
     private List<Relation> shownOfProject = List.of();
@@ -94,14 +99,21 @@ final class Catalog {
         UncommittedTables own = project.uncommitted();
         List<Relation> ofProject = project.list();
         Set<String> schemas = project.schemas();
+        Map<String, String> renamed = ofProject.stream()
+                .map(Relation::name)
+                .filter(name -> !project.idOf(name).equals(name))
+                .collect(Collectors.toMap(name -> name, project::idOf));
         List<TableDescriptor> served = own.descriptors(tables).toList();
         if (revision == shownRevision
+                && renamed.equals(identities)
                 && own.indexes().equals(shownIndexes)
                 && served.equals(shownTables)
                 && ofProject.equals(shownOfProject)
                 && schemas.equals(shownSchemas)) {
             return;
         }
+        identities = renamed;
+        shownRevision = -1;
         List<Relation> all = merged(served, ofProject);
         List<TableDescriptor> now = all.stream()
                 .flatMap(each -> Stream.ofNullable(each.descriptor()))
@@ -201,9 +213,17 @@ final class Catalog {
         return "CREATE OR REPLACE VIEW public." + Token.name(name) + " AS " + query + ";";
     }
 
+    /** A hash of the identity, so that it is the same after a restart and on a replica, unless two collide. */
     private int id(String name) {
-        int next = FIRST_ID + IDS_PER_TABLE * ids.size();
-        return ids.computeIfAbsent(name, added -> next);
+        // The table under the old name of a renamed relation may be served for a moment longer.
+        String identity = identities.getOrDefault(name, identities.containsValue(name) ? " " + name : name);
+        return ids.computeIfAbsent(identity, added -> {
+            long hash = UUID.nameUUIDFromBytes(added.getBytes(UTF_8)).getMostSignificantBits();
+            while (!usedIds.add(Math.floorMod(hash, ID_SLOTS))) {
+                hash++;
+            }
+            return FIRST_ID + IDS_PER_TABLE * Math.floorMod(hash, ID_SLOTS);
+        });
     }
 
     private int schemaId(String schema) {
@@ -235,7 +255,7 @@ final class Catalog {
                 .filter(index -> !index.isOfConstraint())
                 .distinct()
                 .map(index -> row(
-                        id(name + " " + index),
+                        id(identities.getOrDefault(name, name) + " " + index),
                         id(name),
                         index.name(),
                         map(index.terms(), term -> term.isExpression() ? 0 : columns.indexOf(term.text()) + 1),

@@ -92,6 +92,11 @@ public interface ProjectRelations {
 
     List<Relation> list();
 
+    /** What identifies a relation through renames. */
+    default String idOf(String relation) {
+        return relation;
+    }
+
     /** What the reading transaction has changed about the served tables. */
     default UncommittedTables uncommitted() {
         return UncommittedTables.NONE;
