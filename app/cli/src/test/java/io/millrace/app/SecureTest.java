@@ -46,6 +46,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -259,6 +260,37 @@ class SecureTest {
                 .contains("Not authorized", "millrace.audit", "hint: Check the user")
                 .doesNotContain("bug");
         assertThat(refused.exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void theAuditTopicHasRefusedLoginsAndNoCommitsOfTheBroker() throws Exception {
+        Properties wrong = client("writer");
+        wrong.put("sasl.jaas.config", wrong.getProperty("sasl.jaas.config").replace(password("writer"), "guessed"));
+        try (Admin admin = Admin.create(wrong)) {
+            assertThatThrownBy(() -> admin.listTopics().names().get())
+                    .hasCauseInstanceOf(AuthenticationException.class);
+        }
+        Properties transactional = client("operator");
+        transactional.put("transactional.id", "audited");
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(transactional, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            for (int i = 0; i < 2; i++) { // the second begins when the first has its markers
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("committed", "x")).get();
+                producer.commitTransaction();
+            }
+        }
+        answer(page + "/api/tables", "Bearer a-password-as-name.guessed");
+        answer(page + "/api/tables", "Bearer operator.guessed");
+
+        Await.until("all is recorded", () -> readAudit("operator")
+                .out()
+                .lines()
+                .anyMatch(line -> line.matches(".*\"user\":\"operator\".*\"http\",\"action\":\"login\".*")));
+        assertThat(readAudit("operator").out())
+                .contains("\"user\":\"writer\",\"address\":null,\"via\":\"kafka\",\"action\":\"login\"", "unknown user")
+                .doesNotContain("a-password-as-name", "guessed", "WriteTxnMarkers");
     }
 
     private static CommandRun readAudit(String user) {

@@ -15,6 +15,7 @@ public final class Audit {
     private static final int REFUSALS_A_MINUTE = 1_000;
 
     private static final Set<AuditEntry> REFUSED = new HashSet<>();
+    private static final RefusedLogins LOGINS = new RefusedLogins();
     private static long refusedSinceNanos = System.nanoTime();
     private static @Nullable AuditSpool spool;
 
@@ -22,6 +23,7 @@ public final class Audit {
 
     /** @param to null: nothing is recorded from now on */
     public static synchronized void recordTo(@Nullable AuditSpool to) {
+        addAll(LOGINS.endPeriod());
         if (spool != null) {
             spool.closeFile();
         }
@@ -31,6 +33,38 @@ public final class Audit {
     public static synchronized void record(AuditEntry entry) {
         if (spool != null && (entry.allowed() || isNewRefusal(entry))) {
             spool.add(entry);
+        }
+    }
+
+    /**
+     * Records a wrong name or password. A name that no user has is left out, because it may be a password in the wrong field.
+     *
+     * @param address null if it is not known
+     */
+    public static void recordRefusedLogin(String via, @Nullable String address, Users users, String name) {
+        recordRefusedLogin(
+                users.find(name).isPresent()
+                        ? AuditEntry.ofRefusedLogin(name, address, via, "wrong password")
+                        : AuditEntry.ofRefusedLogin(null, address, via, "unknown user"));
+    }
+
+    /** @param reason has nothing of the token */
+    public static void recordRefusedToken(String via, String address, String reason) {
+        recordRefusedLogin(AuditEntry.ofRefusedLogin(null, address, via, reason));
+    }
+
+    private static synchronized void recordRefusedLogin(AuditEntry entry) {
+        addAll(LOGINS.add(entry, System.nanoTime()));
+    }
+
+    /** Records how many refused logins were omitted, once their period is over. Call it regularly. */
+    public static synchronized void summarizeRefusedLogins() {
+        addAll(LOGINS.summaryIfDue(System.nanoTime()));
+    }
+
+    private static void addAll(List<AuditEntry> entries) {
+        if (spool != null) {
+            entries.forEach(spool::add);
         }
     }
 

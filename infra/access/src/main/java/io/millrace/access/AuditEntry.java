@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param via {@code http}, {@code sql}, {@code kafka}, {@code file} or {@code command}
  * @param action in the words of that way in, such as {@code DELETE}
  * @param target what it was done to
- * @param allowed false if the user's role did not suffice
+ * @param allowed false if the login was refused, or the user's role did not suffice
  */
 public record AuditEntry(
         @Nullable String user,
@@ -31,6 +31,10 @@ public record AuditEntry(
         String caller = System.getenv("SUDO_USER");
         return new AuditEntry(
                 caller == null ? user : caller + " as " + user, null, "command", action, target, true, detail);
+    }
+
+    static AuditEntry ofRefusedLogin(@Nullable String user, @Nullable String address, String via, String reason) {
+        return new AuditEntry(user, address, via, "login", "server", false, reason);
     }
 
     /**

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All who may log in, as their file has them by now:
@@ -60,6 +61,15 @@ public final class Users {
             return known;
         }
         return known.filter(user -> isRecognized(user, password, key));
+    }
+
+    /** The same for a client, whose refusal goes to the audit log. */
+    public Optional<User> logIn(String name, String password, String via, @Nullable String address) {
+        Optional<User> user = logIn(name, password);
+        if (user.isEmpty()) {
+            Audit.recordRefusedLogin(via, address, this, name);
+        }
+        return user;
     }
 
     /** One at a time, so that whoever guesses passwords takes no more than one core. */

@@ -1,10 +1,12 @@
 package io.millrace.backbone;
 
+import io.millrace.access.Audit;
 import io.millrace.access.StoredPassword;
 import io.millrace.access.User;
 import io.millrace.access.Users;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
@@ -23,6 +25,11 @@ public final class LoginCallbacks implements AuthenticateCallbackHandler {
     @Override
     public void configure(Map<String, ?> settings, String mechanism, List<AppConfigurationEntry> jaasEntries) {
         users = OutsideSettings.access(settings).users();
+        AuditedScram.install();
+    }
+
+    void recordRefusal(String name) {
+        Audit.recordRefusedLogin("kafka", null, Objects.requireNonNull(users), name);
     }
 
     /** The name comes first, then what is asked about it. */
@@ -39,8 +46,8 @@ public final class LoginCallbacks implements AuthenticateCallbackHandler {
                 Optional<User> user = users.find(name);
                 user.ifPresent(known -> asked.scramCredential(credential(known.password())));
             } else if (callback instanceof PlainAuthenticateCallback asked) {
-                asked.authenticated(
-                        users.logIn(name, new String(asked.password())).isPresent());
+                asked.authenticated(users.logIn(name, new String(asked.password()), "kafka", null)
+                        .isPresent());
             } else {
                 throw new UnsupportedCallbackException(callback);
             }

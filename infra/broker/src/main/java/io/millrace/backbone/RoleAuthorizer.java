@@ -84,7 +84,11 @@ public final class RoleAuthorizer extends StandardAuthorizer {
         }
         AuthorizationResult result = authorize(request, role, action);
         boolean isLocal = request.principal().equals(KafkaPrincipal.ANONYMOUS);
-        boolean isOurs = isLocal && action.operation() == AclOperation.CREATE && Rights.isInternal(resource.name());
+        ApiKeys api = ApiKeys.forId(request.requestType());
+        // The broker sends itself cluster actions, such as the markers of each transaction.
+        boolean isOurs = isLocal
+                && (api.clusterAction
+                        || (action.operation() == AclOperation.CREATE && Rights.isInternal(resource.name())));
         // Else a client only asks what it might do.
         boolean isMeant = result == ALLOWED ? action.logIfAllowed() : action.logIfDenied();
         if (isMeant && !isOurs) {
@@ -95,7 +99,7 @@ public final class RoleAuthorizer extends StandardAuthorizer {
                     action.operation().name(),
                     resource.resourceType().name().toLowerCase(Locale.ROOT) + " " + resource.name(),
                     result == ALLOWED,
-                    ApiKeys.forId(request.requestType()).name));
+                    api.name));
         }
         return result;
     }

@@ -2,6 +2,7 @@ package io.millrace.serve.http;
 
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
+import io.millrace.access.Audit;
 import io.millrace.access.Claims;
 import io.millrace.access.Rights;
 import io.millrace.access.TokenVerifier;
@@ -86,7 +87,9 @@ public record BrowserAccess(TokenVerifier tokens, Set<String> origins, boolean a
         try {
             return tokens.verify(token);
         } catch (TokenVerifier.InvalidTokenException e) {
-            throw invalid(context, String.valueOf(e.getMessage()));
+            String reason = String.valueOf(e.getMessage());
+            Audit.recordRefusedToken("http", context.req().getRemoteAddr(), reason);
+            throw invalid(context, reason);
         } catch (MillraceException e) {
             throw new ApiException(
                     503, "keys_unavailable", String.valueOf(e.getMessage()), "The server's log says why.");

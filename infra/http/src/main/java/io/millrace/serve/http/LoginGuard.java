@@ -4,6 +4,7 @@ import io.javalin.Javalin;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.millrace.access.Access;
+import io.millrace.access.Audit;
 import io.millrace.access.LocalToken;
 import io.millrace.access.Rights;
 import io.millrace.access.Role;
@@ -125,15 +126,22 @@ final class LoginGuard {
         }
         String kind = given.toLowerCase(Locale.ROOT);
         if (kind.startsWith(BASIC)) {
-            return logIn(decoded(given.substring(BASIC.length()).trim()), ':');
+            return logIn(context, decoded(given.substring(BASIC.length()).trim()), ':');
         }
-        return kind.startsWith(BEARER) ? logIn(given.substring(BEARER.length()).trim(), '.') : Optional.empty();
+        return kind.startsWith(BEARER)
+                ? logIn(context, given.substring(BEARER.length()).trim(), '.')
+                : Optional.empty();
     }
 
     /** Names may have dots, passwords do not. */
-    private Optional<User> logIn(@Nullable String text, char separator) {
+    private Optional<User> logIn(Context context, @Nullable String text, char separator) {
         int end = text == null ? -1 : separator == '.' ? text.lastIndexOf(separator) : text.indexOf(separator);
-        return end < 0 ? Optional.empty() : users.logIn(text.substring(0, end), text.substring(end + 1));
+        String address = context.req().getRemoteAddr();
+        if (text == null || end < 0) {
+            Audit.recordRefusedToken("http", address, "malformed credentials");
+            return Optional.empty();
+        }
+        return users.logIn(text.substring(0, end), text.substring(end + 1), "http", address);
     }
 
     private static @Nullable String decoded(String text) {

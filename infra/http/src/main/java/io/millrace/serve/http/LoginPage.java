@@ -52,7 +52,7 @@ final class LoginPage {
         String name = Objects.requireNonNullElse(context.formParam("name"), "").trim();
         String password =
                 Objects.requireNonNullElse(context.formParam("password"), "").trim();
-        Optional<User> user = users.logIn(name, password);
+        Optional<User> user = users.logIn(name, password, "http", context.req().getRemoteAddr());
         if (!context.req().isSecure() || user.isEmpty()) {
             context.status(HttpStatus.UNAUTHORIZED);
             answer(context, "<p class=\"wrong\" role=\"alert\">There is no user with this name and password.</p>");

@@ -116,6 +116,7 @@ public final class Publisher implements AutoCloseable {
         attempt(
                 "the policies in " + TableCatalog.TOPIC,
                 () -> entries.protectInherited(policies.get().byTable()));
+        Audit.summarizeRefusedLogins();
         attempt(
                 Audit.TOPIC,
                 () -> spool.drain(lines -> write(

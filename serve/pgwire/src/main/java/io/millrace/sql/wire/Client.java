@@ -57,7 +57,8 @@ final class Client implements Runnable {
         try {
             Startup startup = new Startup(wire, server.access());
             if (startup.read(server)) {
-                user = startup.logIn(server.isFromHere(socket));
+                user = startup.logIn(
+                        server.isFromHere(socket), socket.getInetAddress().getHostAddress());
                 loggedIn.complete(null);
                 converse(startup.settings(server.edits(), server.relations()));
             }

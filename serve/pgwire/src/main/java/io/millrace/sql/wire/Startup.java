@@ -1,6 +1,7 @@
 package io.millrace.sql.wire;
 
 import io.millrace.access.Access;
+import io.millrace.access.Audit;
 import io.millrace.access.LocalToken;
 import io.millrace.access.ScramLogin;
 import io.millrace.access.User;
@@ -81,10 +82,11 @@ final class Startup {
 
     /** Who it is; null if nothing is asked. Every role may read. */
     @Nullable
-    User logIn(boolean isFromHere) throws IOException {
+    User logIn(boolean isFromHere, String address) throws IOException {
         User user = null;
         if (access != null && !isFromHere && userName().equals(LocalToken.SQL_USER)) {
             if (!access.localToken().matches(ask(SEND_PASSWORD, "").string())) {
+                Audit.recordRefusedToken("sql", address, "wrong local token");
                 throw new SqlFailure(
                         SqlState.BAD_LOGIN, "the token is not that of this server", "Run the command again.");
             }
@@ -96,14 +98,17 @@ final class Startup {
                         "Connect with sslmode=verify-full and sslrootcert=ca.pem.");
             }
             Optional<ScramLogin> scram = ScramLogin.of(access.users(), userName());
-            user = (scram.isPresent()
-                            ? byProof(scram.get())
-                            : access.users()
-                                    .logIn(userName(), ask(SEND_PASSWORD, "").string()))
-                    .orElseThrow(() -> new SqlFailure(
-                            SqlState.BAD_LOGIN,
-                            "there is no user with this name and password",
-                            "'millrace secure' makes users."));
+            Optional<User> known = scram.isPresent()
+                    ? byProof(scram.get())
+                    : access.users().logIn(userName(), ask(SEND_PASSWORD, "").string());
+            if (known.isEmpty()) {
+                Audit.recordRefusedLogin("sql", address, access.users(), userName());
+                throw new SqlFailure(
+                        SqlState.BAD_LOGIN,
+                        "there is no user with this name and password",
+                        "'millrace secure' makes users.");
+            }
+            user = known.get();
         }
         wire.begin('R').int32(LOGGED_IN).end();
         return user;
