@@ -311,8 +311,8 @@ public final class ProjectLoop implements AutoCloseable {
         });
         layoutNotes = notes;
         publish();
-        fileRequests.removeAll(requests);
         requests.forEach(request -> request.complete(null));
+        fileRequests.removeIf(CompletableFuture::isDone);
         return isCurrent;
     }
 
