@@ -2,6 +2,9 @@ package io.millrace.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.planner.postgres.syntax.PolicyStatement;
+import io.millrace.serve.table.RowPolicies;
+import io.millrace.serve.table.ServedTables;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.NodePackage;
 import io.millrace.testkit.RequiredProgram;
@@ -9,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +80,37 @@ class ClientsTest {
                         "PRIMARY KEY, hash (id)");
         assertThat(psql("\\d+ kinds\n\\dt+\n\\l\n\\dn\n\\di\n\\du\n\\df\n\\dx"))
                 .contains("tags|text[]", "millrace|millrace|UTF8", "kinds_pkey|index");
+    }
+
+    @Test
+    void psqlShowsPolicies() throws Exception {
+        ServedTables tables = Shop.TABLES;
+        RowPolicies before = tables.policies();
+        tables.setPolicies(before.with(
+                tables.find("shop_customers").orElseThrow().descriptor(),
+                Stream.of(
+                                "CREATE POLICY own ON t TO ann, authenticated USING (name = 'Ann') WITH CHECK (id > 0)",
+                                "CREATE POLICY small ON t AS RESTRICTIVE FOR SELECT USING (id < 5)")
+                        .map(sql -> PolicyStatement.parse(sql, 0).policy())
+                        .toList()));
+        try {
+            assertThat(psql("\\a\n\\d shop_customers")).containsIgnoringWhitespaces("""
+                            Policies:
+                              POLICY "own" TO ann,authenticated USING (name = 'Ann') WITH CHECK (id > 0)
+                              POLICY "small" AS RESTRICTIVE FOR SELECT USING (id < 5)""");
+            assertThat(psql("""
+                    \\t
+                    SELECT * FROM pg_policies ORDER BY policyname;
+                    SELECT relname FROM pg_class WHERE relrowsecurity;
+                    SELECT tablename FROM pg_tables WHERE rowsecurity;""").lines())
+                    .containsExactly(
+                            "public|shop_customers|own|PERMISSIVE|{ann,authenticated}|ALL|name = 'Ann'|id > 0",
+                            "public|shop_customers|small|RESTRICTIVE|{public}|SELECT|id < 5|",
+                            "shop_customers",
+                            "shop_customers");
+        } finally {
+            tables.setPolicies(before);
+        }
     }
 
     @Test

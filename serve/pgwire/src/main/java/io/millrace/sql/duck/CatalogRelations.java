@@ -53,6 +53,10 @@ final class CatalogRelations {
         return ALL.containsKey(name);
     }
 
+    static boolean isArrayOfIds(String column) {
+        return ALL.values().stream().anyMatch(relation -> relation.columns().contains(column + ":oid[]"));
+    }
+
     /** Those that are tables in PostgreSQL, and so have the same object id on every server. */
     static Stream<Relation> withIds() {
         return ALL.values().stream().filter(relation -> relation.id() > 0);

@@ -3,6 +3,7 @@ package io.millrace.sql.duck;
 import io.millrace.base.Threads;
 import io.millrace.base.WorkFolder;
 import io.millrace.optimizer.logical.Lists;
+import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.exec.PlanCache;
 import io.millrace.sql.exec.ReadEnvironment;
@@ -267,6 +268,10 @@ public final class DuckDatabase implements AutoCloseable {
 
     long memoryBytes() {
         return memoryBytes;
+    }
+
+    RowPolicies policies() {
+        return tables.policies();
     }
 
     static SqlFailure stopping() {

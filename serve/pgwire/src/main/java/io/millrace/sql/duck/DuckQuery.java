@@ -148,7 +148,8 @@ final class DuckQuery implements Rows {
                 DuckConnection.execute(
                         connection.jdbc(),
                         "SET VARIABLE session = "
-                                + Token.string(SessionValues.variable(context, context.relations(), text.sql())));
+                                + Token.string(SessionValues.variable(
+                                        context, context.relations(), database.policies(), text.sql())));
             }
             if (isStrict) {
                 new StrictTypes(query).check(tree, connection.jdbc());

@@ -22,7 +22,13 @@ import java.util.stream.Stream;
 /** The SQL that prepares DuckDB, and what its macros cost: a macro repeats its arguments, so nested calls grow exponentially. */
 final class Scripts {
     static final String ALL = Stream.of(
-                    "catalog.sql", "functions.sql", "information.sql", "limits.sql", "expressions.sql", "session.sql")
+                    "catalog.sql",
+                    "policies.sql",
+                    "functions.sql",
+                    "information.sql",
+                    "limits.sql",
+                    "expressions.sql",
+                    "session.sql")
             .map(Scripts::resource)
             .collect(Collectors.joining());
 

@@ -2,6 +2,7 @@ package io.millrace.sql.duck;
 
 import io.millrace.base.SearchPath;
 import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.SqlTables;
@@ -37,7 +38,7 @@ final class SessionValues {
             Map.of("current_timestamp", "TIMESTAMPTZ", "localtimestamp", "TIMESTAMP", "current_date", "DATE");
 
     private static final Pattern READING_VARIABLE = Pattern.compile(
-            "(?i)pg_settings|pg_stat_|_privilege|views|viewdef|relkind|regclass|current_schema|_is_visible");
+            "(?i)pg_settings|pg_stat_|_privilege|views|viewdef|relkind|regclass|current_schema|_is_visible|pg_polic|pg_class|pg_tables|pg_roles");
 
     /**
      * A comparison of {@code relkind} with the letter of materialized views. Other queries get them as tables, since many programs list nothing
@@ -64,7 +65,7 @@ final class SessionValues {
     }
 
     /** The settings, the rights and sizes of the tables that the session may read, and for operators the queries of views, as JSON. */
-    static String variable(QueryContext context, ProjectRelations project, String sql) {
+    static String variable(QueryContext context, ProjectRelations project, RowPolicies policies, String sql) {
         Map<String, Object> tables = new LinkedHashMap<>();
         Map<String, String> queries = new HashMap<>();
         UserRights user = context.rights().now();
@@ -92,6 +93,8 @@ final class SessionValues {
                         context.settings(),
                         "tables",
                         tables,
+                        "rowSecurity",
+                        CatalogPolicies.of(policies, context.tables().values(), user),
                         "queries",
                         queries,
                         "searchPath",

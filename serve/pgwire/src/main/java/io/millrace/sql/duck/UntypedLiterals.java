@@ -86,7 +86,9 @@ final class UntypedLiterals {
 
     private static List<Token> cast(Token string, String column, List<TableMoment> tables) {
         List<SqlType> types = typesOf(column, tables);
-        if (types.size() != 1
+        if (types.isEmpty() && CatalogRelations.isArrayOfIds(column)) {
+            return tokensAt(string, "::int8[]");
+        } else if (types.size() != 1
                 || !(types.get(0).isArray()
                         || Set.of(BaseType.BYTEA, BaseType.BOOL)
                                 .contains(types.get(0).base()))) {

@@ -28,6 +28,10 @@ CREATE VIEW session_tables AS
 SELECT key AS session_table, (value ->> 'rows')::BIGINT AS session_rows, (value -> 'rights')::TEXT[] AS session_rights
 FROM json_each(getvariable('session')::JSON, '$.tables');
 
+CREATE VIEW session_secured AS
+SELECT table_id AS secured_id FROM served_tables
+WHERE project_name IN (SELECT value ->> '$' FROM json_each(getvariable('session')::JSON, '$.rowSecurity.tables'));
+
 CREATE VIEW pg_settings_rows AS
 SELECT key AS name, value ->> '$' AS setting, setting AS reset_val, 'user' AS context, 'string' AS vartype
 FROM json_each(getvariable('session')::JSON, '$.settings');
@@ -40,7 +44,6 @@ CREATE VIEW pg_database_rows AS
 SELECT 1 AS oid, 'millrace' AS datname, 10 AS datdba, 6 AS encoding, 'c' AS datlocprovider, 'C' AS datcollate, 'C' AS datctype,
   true AS datallowconn, -1 AS datconnlimit, 1663 AS dattablespace;
 
-CREATE VIEW pg_roles_rows AS SELECT 10 AS oid, 'millrace' AS rolname, true AS rolinherit, -1 AS rolconnlimit;
 CREATE VIEW pg_user_rows AS SELECT 'millrace' AS usename, 10 AS usesysid;
 CREATE VIEW pg_am_rows AS SELECT * FROM (VALUES (2, 'heap', 't'), (403, 'btree', 'i'), (405, 'hash', 'i')) AS a(oid, amname, amtype);
 CREATE VIEW pg_tablespace_rows AS SELECT 1663 AS oid, 'pg_default' AS spcname, 10 AS spcowner;
@@ -69,7 +72,7 @@ FROM (
 -- A materialized view is a table, unless the query asks for materialized views: see SessionValues.
 CREATE VIEW pg_class_rows AS
 SELECT *, served_schema_id AS relnamespace, 10 AS relowner, -1 AS reltuples, 'p' AS relpersistence, true AS relispopulated,
-  if(relkind IN ('r', 'm'), 'd', 'n') AS relreplident
+  oid IN (FROM session_secured) AS relrowsecurity, if(relkind IN ('r', 'm'), 'd', 'n') AS relreplident
 FROM (
   SELECT table_id AS oid, served_name AS relname, if(served_kind IN ('r', 'm'), 2, 0) AS relam,
     if(served_kind = 'm' AND (getvariable('session')::JSON ->> 'asksForViews') IS DISTINCT FROM 'true', 'r', served_kind) AS relkind,
@@ -102,7 +105,8 @@ SELECT table_id + 2 AS oid, served_name || '_pkey' AS conname, served_schema_id 
 FROM served_tables WHERE key_numbers <> [];
 
 CREATE VIEW pg_tables_rows AS
-SELECT served_schema AS schemaname, served_name AS tablename, 'millrace' AS tableowner, key_numbers <> [] OR table_id IN (SELECT i.table_id FROM served_indexes i) AS hasindexes FROM served_tables
+SELECT served_schema AS schemaname, served_name AS tablename, 'millrace' AS tableowner, key_numbers <> [] OR table_id IN (SELECT i.table_id FROM served_indexes i) AS hasindexes,
+  table_id IN (FROM session_secured) AS rowsecurity FROM served_tables
 WHERE served_kind IN ('r', 'm');
 
 CREATE VIEW session_views AS

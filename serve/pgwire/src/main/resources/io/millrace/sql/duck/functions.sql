@@ -114,7 +114,7 @@ CREATE MACRO has_database_privilege
   (who, id, wanted) AS has_rights(who, ['connect'], wanted);
 
 -- About what there is none of: locks, defaults, comments, sequences, statistics, stored functions, triggers, partitions, files.
-CREATE MACRO pg_get_expr(tree, id, pretty := false) AS NULL::TEXT;
+CREATE MACRO pg_get_expr(tree, id, pretty := false) AS tree::TEXT;
 CREATE MACRO obj_description(id, kind := '') AS NULL::TEXT;
 CREATE MACRO shobj_description(id, kind) AS NULL::TEXT;
 CREATE MACRO col_description(id, place) AS NULL::TEXT;
