@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.sql.SQLException;
 import java.util.List;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -42,14 +41,10 @@ class AlteredTablesTest {
                 "-- Stays.\nCREATE TABLE accounts (id serial PRIMARY KEY, name text UNIQUE, cents int);\n");
     }
 
-    private static PortScript connect(RunningFolder up) throws SQLException {
-        return new PortScript("jdbc:" + up.place().sql());
-    }
-
     @Test
     void viewsAreIsolatedAsTheirTablesAre() throws Exception {
         try (RunningFolder up = new RunningFolder(folder, 1);
-                PortScript db = connect(up)) {
+                PortScript db = up.port()) {
             db.run("INSERT INTO accounts (cents) VALUES (50), (50)");
             up.awaitRows("total", "100");
             assertThat(
@@ -83,7 +78,7 @@ class AlteredTablesTest {
     void rowsSequencesAndReadersSurviveChangesAndKills() throws Exception {
         Path file = folder.resolve("accounts.sql");
         try (RunningFolder up = RunningFolder.inChildJvm(folder, 1, "--allow-ddl");
-                PortScript db = connect(up)) {
+                PortScript db = up.port()) {
             assertThat(
                             db.run(
                                     "INSERT INTO accounts (name, cents) VALUES ('a', 1), ('b', 2) ;; ALTER TABLE accounts DROP cents"))
@@ -105,7 +100,7 @@ class AlteredTablesTest {
         Files.writeString(
                 file, "ALTER TABLE accounts ADD land char(2) NOT NULL DEFAULT 'DE';", StandardOpenOption.APPEND);
         try (RunningFolder up = new RunningFolder(folder, 1);
-                PortScript db = connect(up)) {
+                PortScript db = up.port()) {
             assertThat(
                             db.run(
                                     "INSERT INTO accounts (name, cents) VALUES ('c', 4) ;; TABLE accounts ;; UPDATE accounts SET name = 'a' WHERE n = 2"))
@@ -118,7 +113,7 @@ class AlteredTablesTest {
             Files.writeString(file, text);
         }
         try (RunningFolder up = new RunningFolder(folder, 1);
-                PortScript db = connect(up)) {
+                PortScript db = up.port()) {
             assertThat(db.run("INSERT INTO accounts DEFAULT VALUES RETURNING n"))
                     .isEqualTo("[34]");
             // What a crash leaves between the two steps of an ALTER TABLE that renames the key.
@@ -134,7 +129,7 @@ class AlteredTablesTest {
         }
         Files.writeString(folder.resolve("views.sql"), VIEWS.replace("notes (id", "notes (code"));
         try (RunningFolder up = new RunningFolder(folder, 1);
-                PortScript db = connect(up)) {
+                PortScript db = up.port()) {
             assertThat(db.run("DELETE FROM notes RETURNING code")).isEqualTo("[1]");
         }
     }

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSetMetaData;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -58,15 +57,12 @@ class ApplicationTypesTest {
                 "dialect: postgres\n" + (types == ClientTypes.POSTGRES ? "client-types: postgres\n" : ""));
         Files.writeString(folder.resolve("schema.sql"), SCHEMA);
         RunningFolder up = new RunningFolder(folder, pipelines);
-        try (PortScript port = port(up)) {
+        up.addReplica();
+        try (PortScript port = up.port()) {
             RunningFolder.until("it takes writes", () -> port.run("DELETE FROM orders; DELETE FROM customers")
                     .equals("0 0"));
         }
         return up;
-    }
-
-    private static PortScript port(RunningFolder up) throws SQLException {
-        return new PortScript("jdbc:" + up.place().sql());
     }
 
     private static String topic(String name) {
@@ -165,7 +161,7 @@ class ApplicationTypesTest {
                         + "CREATE TABLE lines (line text)" + topic("copies").replace("'json'", "'raw'"));
         boolean isReal = types == ClientTypes.POSTGRES;
         try (RunningFolder up = start(types, 3);
-                PortScript port = port(up);
+                PortScript port = up.port();
                 Connection db = PortScript.connect("jdbc:" + up.place().sql(), "extended")) {
             up.post(
                     "/api/topics/events",
@@ -207,7 +203,7 @@ class ApplicationTypesTest {
                         + "CREATE TABLE ticks (n int, ts timestamp(3), WATERMARK FOR ts AS ts)" + topic("ticks")
                         + "CREATE MATERIALIZED VIEW kept AS SELECT n FROM ticks;");
         try (RunningFolder up = start(ClientTypes.POSTGRES, 1);
-                PortScript port = port(up);
+                PortScript port = up.port();
                 Connection db = PortScript.connect("jdbc:" + up.place().sql(), "extended");
                 PreparedStatement query = db.prepareStatement(
                         "SELECT negated(id + ?), status FROM open_orders WHERE status >= ? ORDER BY status DESC, total LIMIT ?")) {
@@ -259,7 +255,7 @@ class ApplicationTypesTest {
             }
         }
         try (RunningFolder up = start(ClientTypes.TEXT, 0);
-                PortScript port = port(up)) {
+                PortScript port = up.port()) {
             up.awaitRows("valid", ID);
             assertThat(port.run("DELETE FROM mixed WHERE id::text = 'none'; DELETE FROM mixed RETURNING id"))
                     .isEqualTo("1 [" + upper + "]");

@@ -41,7 +41,7 @@ class CreateIndexTest {
                 "CREATE POLICY own ON people USING (email = auth.uid()); CREATE INDEX owned ON people (email);");
         try (RunningFolder up =
                         new RunningFolder(folder, 1, "--allow-ddl", "--jwt-sql", "--jwt-secret", Signatures.SECRET);
-                PortScript db = new PortScript("jdbc:" + up.place().sql())) {
+                PortScript db = up.port()) {
             assertThat(db.run(FILL + " ;; REFRESH MATERIALIZED VIEW listed")).isEqualTo("2000 0");
             String epoch = db.run("SELECT millrace_epoch('listed')");
             assertThat(db.run(
@@ -92,7 +92,7 @@ class CreateIndexTest {
         String read = "listed WHERE lower(email) = 'user7'";
         String path = "using by_mail on listed (rows=1 ";
         try (RunningFolder up = RunningFolder.inChildJvm(folder, 1);
-                PortScript db = new PortScript("jdbc:" + up.place().sql())) {
+                PortScript db = up.port()) {
             assertThat(db.run(FILL)).isEqualTo("2000");
             Files.writeString(
                     folder.resolve("indexes.sql"),
@@ -100,7 +100,7 @@ class CreateIndexTest {
             awaitPath(db, read, path);
         }
         try (RunningFolder up = new RunningFolder(folder, 1);
-                PortScript db = new PortScript("jdbc:" + up.place().sql());
+                PortScript db = up.port();
                 CommandProcess serve = CommandProcess.start(
                         elsewhere,
                         "serve",

@@ -9,7 +9,6 @@ import io.millrace.backbone.EmbeddedBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,16 +38,12 @@ class InterruptedDdlTest {
         return folder;
     }
 
-    private static PortScript connect(RunningFolder up) throws SQLException {
-        return new PortScript("jdbc:" + up.place().sql());
-    }
-
     @Test
     @Tag("gate")
     void aKillUndoesWhatWasNotCommittedAndKeepsAStop() throws Exception {
         Path folder = checkout("shop");
         RunningFolder killed = RunningFolder.inChildJvm(folder, 1);
-        try (PortScript db = connect(killed);
+        try (PortScript db = killed.port();
                 killed) {
             assertThat(db.run("""
                     INSERT INTO prices (amount) VALUES (19.99) ;; CREATE TABLE stock (id serial PRIMARY KEY, n int) ;; INSERT INTO stock (n) VALUES (3)\
@@ -64,7 +59,7 @@ class InterruptedDdlTest {
         }
 
         try (RunningFolder up = new RunningFolder(folder, 3);
-                PortScript db = connect(up)) {
+                PortScript db = up.port()) {
             assertThat(
                             db.run(
                                     "INSERT INTO stock (n) VALUES (4) ;; TABLE prices ;; TABLE stock ;; INSERT INTO notes VALUES (2) ;; CREATE TABLE scratch (id int)"))
@@ -89,7 +84,7 @@ class InterruptedDdlTest {
         for (int life = 0; life <= Integer.getInteger("kills", 3); life++) {
             RunningFolder up = RunningFolder.inChildJvm(folder, 1);
             CompletableFuture<Void> client;
-            try (PortScript db = connect(up)) {
+            try (PortScript db = up.port()) {
                 try (up) {
                     if (life == 0) {
                         db.run(
@@ -144,7 +139,7 @@ class InterruptedDdlTest {
             Path first = checkout("first");
             new AccessFolder(AccessFolder.of(first)).addUser("ada", Role.READ, "");
             try (RunningFolder up = new RunningFolder(first, 1, shared);
-                    PortScript db = connect(up)) {
+                    PortScript db = up.port()) {
                 assertThat(db.run(
                                 "INSERT INTO prices (amount) VALUES (2) ;; ALTER TABLE prices ADD CHECK (amount > 0) ;; DROP MATERIALIZED VIEW total"
                                         + " ;; CREATE MATERIALIZED VIEW counted AS SELECT count(*) AS n FROM prices"))
@@ -163,7 +158,7 @@ class InterruptedDdlTest {
 
             Path second = checkout("second");
             try (RunningFolder up = new RunningFolder(second, 1, shared);
-                    PortScript db = connect(up)) {
+                    PortScript db = up.port()) {
                 assertThat(db.run("INSERT INTO prices (amount) VALUES (-1)")).startsWith("23514");
                 assertThat(second.resolve("total.sql")).doesNotExist();
                 assertThat(new AccessFolder(AccessFolder.of(second)).users()).containsOnlyKeys("ada");
@@ -172,7 +167,7 @@ class InterruptedDdlTest {
             }
 
             try (RunningFolder up = new RunningFolder(edited, 1, with(shared, "--keep-files=prices.sql"));
-                    PortScript db = connect(up)) {
+                    PortScript db = up.port()) {
                 assertThat(db.run("INSERT INTO prices (amount) VALUES (-1)")).isEqualTo("1");
             }
         }
@@ -191,7 +186,7 @@ class InterruptedDdlTest {
                  ;; CREATE MATERIALIZED VIEW dev.ids AS SELECT id, dev.twice(id) AS n FROM dev.items ;; CREATE INDEX ON dev.ids (n)\
                  ;; CREATE POLICY everyone ON dev.items USING (true) ;; INSERT INTO dev.items DEFAULT VALUES RETURNING id""";
         try (RunningFolder up = new RunningFolder(folder, 1);
-                PortScript db = connect(up)) {
+                PortScript db = up.port()) {
             assertThat(db.run(schema)).isEqualTo("0 0 0 0 0 0 0 0 [1]");
             assertThat(db.run("DROP SCHEMA dev")).startsWith("2BP01");
             assertThat(db.run("CREATE VIEW outside AS SELECT id FROM dev.ids ;; DROP SCHEMA dev CASCADE"))
@@ -211,7 +206,7 @@ class InterruptedDdlTest {
         String ids = "SELECT '%s'::regclass::oid, '%s'::regclass::oid";
         String before;
         try (RunningFolder up = new RunningFolder(folder, 1);
-                PortScript db = connect(up)) {
+                PortScript db = up.port()) {
             db.run("INSERT INTO prices (amount) VALUES (2); CREATE TABLE notes (id int PRIMARY KEY)");
             up.awaitRows("total", "200");
             before = db.run(ids.formatted("notes", "total"));
@@ -245,7 +240,7 @@ class InterruptedDdlTest {
             up.post(pipeline + "/start", Map.of());
         }
         try (RunningFolder up = new RunningFolder(folder, 1);
-                PortScript db = connect(up)) {
+                PortScript db = up.port()) {
             assertThat(db.run(ids.formatted("memos", "overall"))).isEqualTo(before);
         }
     }
@@ -267,7 +262,7 @@ class InterruptedDdlTest {
                             .collect(Collectors.joining()));
         }
         try (RunningFolder up = new RunningFolder(folder, 2);
-                PortScript db = connect(up)) {
+                PortScript db = up.port()) {
             db.run("INSERT INTO prices (amount) VALUES (2)");
             assertThat(up.command("plan", "--from", next.toString())).contains("No changes");
             Files.writeString(next.resolve("invoicing.sql"), insert);

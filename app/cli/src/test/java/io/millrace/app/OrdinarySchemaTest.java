@@ -46,7 +46,8 @@ class OrdinarySchemaTest {
                     folder.resolve("slots.sql"),
                     "CREATE TABLE slots (id serial PRIMARY KEY, slot int UNIQUE, hits int DEFAULT 1, code uuid);");
             up = new RunningFolder(folder, 0, "--allow-ddl");
-            try (PortScript ours = new PortScript(url())) {
+            up.addReplica();
+            try (PortScript ours = up.port()) {
                 RunningFolder.until("it takes writes", () -> ours.run("DELETE FROM slots WHERE id = 0")
                         .equals("0"));
             }
@@ -78,7 +79,7 @@ class OrdinarySchemaTest {
 
     private static void compare(List<String> lines) throws Exception {
         List<String> surprises = new ArrayList<>();
-        try (PortScript ours = new PortScript(url());
+        try (PortScript ours = up.port();
                 PortScript theirs = new PortScript(postgres.jdbcUrl())) {
             for (String line :
                     lines.stream().filter(line -> !line.startsWith("#")).toList()) {
@@ -154,7 +155,7 @@ class OrdinarySchemaTest {
     @Test
     void concurrentWritersKeepAColumnUniqueAndLoseNoUpdate() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(4);
-        try (PortScript ours = new PortScript(url())) {
+        try (PortScript ours = up.port()) {
             int hits = 0;
             for (Future<Integer> each : threads.invokeAll(IntStream.range(0, 4)
                     .<Callable<Integer>>mapToObj(seed -> () -> write(new Random(seed)))
@@ -228,7 +229,7 @@ class OrdinarySchemaTest {
 
     @Test
     void terminatingASessionReleasesItsLocks() throws Exception {
-        try (PortScript ours = new PortScript(url())) {
+        try (PortScript ours = up.port()) {
             ours.run("BEGIN; LOCK slots");
             assertThat(
                             ours.run(
@@ -240,7 +241,7 @@ class OrdinarySchemaTest {
     @Test
     void theCommandLineSendsTransactions() throws Exception {
         up.command("sql", "BEGIN; INSERT INTO slots (slot) VALUES (99); ROLLBACK");
-        try (PortScript ours = new PortScript(url())) {
+        try (PortScript ours = up.port()) {
             assertThat(ours.run("SELECT id FROM slots WHERE slot = 99")).isEqualTo("[]");
         }
     }
@@ -253,7 +254,7 @@ class OrdinarySchemaTest {
 
     @Test
     void refusalsNameWhatIsMissing() throws Exception {
-        try (PortScript ours = new PortScript(url())) {
+        try (PortScript ours = up.port()) {
             assertThat(ours.run("CREATE TRIGGER t AFTER INSERT ON slots EXECUTE FUNCTION f()"))
                     .contains("A trigger is not supported");
             assertThat(ours.run("CREATE FUNCTION f() RETURNS trigger AS $$ BEGIN END; $$ LANGUAGE plpgsql"))

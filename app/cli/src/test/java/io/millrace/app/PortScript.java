@@ -11,14 +11,21 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.Consumer;
 import org.postgresql.PGConnection;
 
 /** Two sessions that run the lines of a script. {@code ;;} separates messages, {@code B:} sends one in the second session, and {@code <<} begins the data of a COPY. */
 final class PortScript implements AutoCloseable {
     private final Connection first;
     private final Connection second;
+    private final Consumer<String> afterMessage;
 
     PortScript(String jdbcUrl) throws SQLException {
+        this(jdbcUrl, message -> {});
+    }
+
+    PortScript(String jdbcUrl, Consumer<String> afterMessage) throws SQLException {
+        this.afterMessage = afterMessage;
         first = connect(jdbcUrl, "simple");
         second = connect(jdbcUrl, "simple");
     }
@@ -37,6 +44,7 @@ final class PortScript implements AutoCloseable {
             } catch (SQLException e) {
                 answers.add(e.getSQLState() + "«" + e.getMessage() + "»");
             }
+            afterMessage.accept(message.replaceFirst("^B:", ""));
         }
         return answers.toString();
     }

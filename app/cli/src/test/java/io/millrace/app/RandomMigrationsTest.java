@@ -78,7 +78,7 @@ class RandomMigrationsTest {
         long from = Long.getLong("oracle.from", 0);
         try (PostgresServer postgres = PostgresServer.start("jit=off");
                 RunningFolder up = new RunningFolder(folder, 0);
-                PortScript ours = new PortScript("jdbc:" + up.place().sql());
+                PortScript ours = up.port();
                 PortScript theirs = new PortScript(postgres.jdbcUrl())) {
             RunningFolder.until("it has started", () -> up.text("/ready").contains("\"ok\""));
             ours.run("B: SET millrace.read_your_writes = on");

@@ -14,9 +14,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -25,6 +27,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** {@code millrace up} on a thread of this process or in a child JVM, on free ports, and a client of its API. */
 public final class RunningFolder implements AutoCloseable {
@@ -34,6 +37,7 @@ public final class RunningFolder implements AutoCloseable {
     private final Path folder;
     private final Thread thread;
     private final FolderClaim.Place place;
+    private @Nullable ReplicaMirror mirror;
 
     /** Returns when it listens. */
     RunningFolder(Path folder) throws Exception {
@@ -101,6 +105,9 @@ public final class RunningFolder implements AutoCloseable {
                     () -> areEnough.test(get("/api/pipelines").findValuesAsText("state").stream()
                             .filter(state -> !state.equals("starting"))
                             .count()));
+            if (Boolean.getBoolean("test.replica")) {
+                addReplica();
+            }
         } catch (Exception | AssertionError e) {
             close();
             throw e;
@@ -109,6 +116,17 @@ public final class RunningFolder implements AutoCloseable {
 
     static void until(String what, Callable<Boolean> condition) throws Exception {
         Await.until(what, LIMIT, condition);
+    }
+
+    /** Has a replica repeat the reads of {@link #port} and {@link #awaitRows}. With {@code -Dtest.replica=true}, every server has one. */
+    void addReplica() throws Exception {
+        if (mirror == null) {
+            mirror = new ReplicaMirror(this);
+        }
+    }
+
+    PortScript port() throws SQLException {
+        return new PortScript("jdbc:" + place.sql(), mirror == null ? message -> {} : mirror::repeatSql);
     }
 
     FolderClaim.Place place() {
@@ -162,6 +180,9 @@ public final class RunningFolder implements AutoCloseable {
         } catch (AssertionError e) {
             throw new AssertionError(table + " has " + rows(table) + " instead of " + sorted, e);
         }
+        if (mirror != null) {
+            mirror.repeatHttp("/api/tables/" + table);
+        }
     }
 
     private List<String> rows(String table) throws Exception {
@@ -196,6 +217,7 @@ public final class RunningFolder implements AutoCloseable {
 
     @Override
     public void close() {
+        Optional.ofNullable(mirror).ifPresent(ReplicaMirror::close);
         thread.interrupt();
         try {
             thread.join(LIMIT.toMillis());

@@ -27,8 +27,12 @@ final class RunningReplica implements AutoCloseable {
         }
     }
 
+    String jdbcUrl() throws IOException {
+        return "jdbc:" + printed("SQL");
+    }
+
     Connection connect() throws Exception {
-        return PortScript.connect("jdbc:" + printed("SQL"), "extended");
+        return PortScript.connect(jdbcUrl(), "extended");
     }
 
     /** The status and the body. */
