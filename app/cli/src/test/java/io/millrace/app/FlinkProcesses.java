@@ -192,7 +192,7 @@ public final class FlinkProcesses implements AutoCloseable {
         return "/jobs/" + runningJobs().findFirst().orElseThrow();
     }
 
-    private Stream<String> runningJobs() throws Exception {
+    Stream<String> runningJobs() throws Exception {
         return ExactJson.MAPPER
                 .readTree(ask("/jobs"))
                 .path("jobs")

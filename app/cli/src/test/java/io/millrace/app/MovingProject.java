@@ -179,6 +179,13 @@ final class MovingProject implements AutoCloseable {
         up.awaitRows("copied", copied + " " + copied);
     }
 
+    /** The same for two views, which {@link #editTurnover} does not change. */
+    synchronized void assertDebits() throws Exception {
+        send(3);
+        up.awaitRows("debits", sums(PAYERS, " " + PAYEES));
+        up.awaitRows("charged", "1 " + sumOf(PAYERS, 1) * fee);
+    }
+
     private String[] sums(int accounts, String suffix) {
         return IntStream.range(0, accounts)
                 .mapToObj(account -> account + " " + sumOf(accounts, account) + suffix)

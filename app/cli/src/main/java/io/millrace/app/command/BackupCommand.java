@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.backup.BackupRepository;
 import io.millrace.app.backup.Backups;
 import io.millrace.app.control.ServiceOptions;
+import io.millrace.app.deploy.JobBackups;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -74,6 +75,7 @@ final class BackupCommand implements Callable<Integer> {
     private BackupControl.Result takeStopped(@Nullable BackupRepository target) throws IOException {
         UpCommand up = ServiceSettings.up(service.project());
         Path log = data == null ? up.existingData() : data;
-        return Backups.takeStopped(up.layout(log), up.backupSettings(), target);
+        return Backups.takeStopped(
+                up.layout(log), JobBackups.ofStopped(service.project()), up.backupSettings(), target);
     }
 }

@@ -40,6 +40,11 @@ final class BackupOptions {
     private int keep = 14;
 
     @Option(
+            names = "--backup-without-jobs",
+            description = "Do not stop jobs on clusters for a backup, which then lacks their state.")
+    private boolean skipsJobs;
+
+    @Option(
             names = "--state-store",
             paramLabel = "LOCATION",
             description =
@@ -88,7 +93,8 @@ final class BackupOptions {
         return new Backups.Settings(
                 location == null ? null : new BackupRepository(resolve(project, location)),
                 interval == null ? null : duration(interval),
-                keep);
+                keep,
+                skipsJobs);
     }
 
     /** A setting means the same wherever the command is run. */

@@ -9,6 +9,7 @@ import io.millrace.app.deploy.EarlierJob;
 import io.millrace.app.deploy.FlinkDeployer;
 import io.millrace.app.deploy.HandOver;
 import io.millrace.app.deploy.JobDeployer;
+import io.millrace.app.deploy.JobOperation;
 import io.millrace.app.deploy.KubernetesFiles;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.EngineChoice;
@@ -161,7 +162,8 @@ final class DeployCommand implements Callable<Integer> {
         String name = isProject ? Objects.toString(folder.getFileName(), "project") : nameIn(folder, first);
         String brokers = login.brokers(broker).orElseGet(() -> defaultBroker(folder, isProject ? null : name));
         Addresses addresses = new Addresses(brokers, registry == null ? FolderClaim.registry(folder) : registry);
-        try (Journal journal = new Journal(FolderClaim.journalToWrite(folder), List::of);
+        try (JobOperation operation = JobOperation.begin(folder, terminal::say);
+                Journal journal = new Journal(FolderClaim.journalToWrite(folder), List::of);
                 PipelineRuntime runtime = PipelineRuntime.create(brokers, terminal)) {
             Consumer<String> notices = text -> {
                 terminal.say(text);
@@ -169,7 +171,11 @@ final class DeployCommand implements Callable<Integer> {
             };
             FlinkDeployer deployer = new FlinkDeployer(folder, runtime.userClasses(), notices);
             JobDeployer jobs = new JobDeployer(
-                    target(folder, name, isProject, addresses), runtime, notices, harm -> agrees(harm, notices));
+                    operation,
+                    target(folder, name, isProject, addresses),
+                    runtime,
+                    notices,
+                    harm -> agrees(harm, notices));
             if (place == null && jobs.isOnKubernetes()) {
                 place = KUBERNETES;
             }
@@ -182,6 +188,8 @@ final class DeployCommand implements Callable<Integer> {
             if (HERE.equals(place) && jobs.place() != null) {
                 jobs.takeBack(isAnew);
                 AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, HERE));
+            } else if (HERE.equals(place) && known == null) {
+                terminal.say(name + " does not run on a cluster."); // the server may have undone an interrupted move
             } else if (isRequired && !mayBeHosted) {
                 throw new MillraceException(
                         ErrorCode.USAGE,

@@ -49,6 +49,7 @@ final class PlanText {
             case CONTINUE -> "continues with its state";
             case REBUILD -> "changes; no decision is needed";
             case DECIDE -> "needs a decision";
+            case DEPLOY -> "waits for 'millrace deploy'";
             case ERROR -> "error";
         };
     }

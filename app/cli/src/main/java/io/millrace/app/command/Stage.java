@@ -1,5 +1,7 @@
 package io.millrace.app.command;
 
+import io.millrace.app.backup.JobStates;
+import io.millrace.app.deploy.JobBackups;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.Serving;
@@ -14,6 +16,7 @@ import io.millrace.serve.http.HttpAddress;
 import io.millrace.server.project.Project;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What pipelines of a project run on and are shown by. A standby sets it up long before they start. */
@@ -42,6 +45,10 @@ final class Stage implements AutoCloseable {
 
     PipelineStates states() {
         return project.states();
+    }
+
+    JobStates jobStates(Consumer<String> notices) {
+        return new JobBackups(project.folder(), project.states(), runtime, notices);
     }
 
     Serving serving() {

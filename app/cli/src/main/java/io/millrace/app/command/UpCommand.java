@@ -298,7 +298,11 @@ final class UpCommand implements Callable<Integer> {
                 Journal journal = claim == null ? null : new Journal(claim.journal(), service::names);
                 Stage stage = stage(project(claim, kafka, schemas), ready, service, address, terminal);
                 StateStore store = backup.openStateStore(folder, kafka, stage.states(), leadership.gate(), said::say);
-                Backups backups = new Backups(layout(kafka.dataDirectory()), backupSettings(), said::say);
+                Backups backups = new Backups(
+                        layout(kafka.dataDirectory()),
+                        stage.jobStates(text -> said.say(null, text)),
+                        backupSettings(),
+                        said::say);
                 ProjectFeeds feeds = ProjectFeeds.open(
                         kafka.bootstrapServers(),
                         layout(kafka.dataDirectory())::id,

@@ -10,23 +10,32 @@ final class BlobNames {
 
     private BlobNames() {}
 
+    /** The prefix of all blobs of a pipeline. */
+    static String of(int pipeline) {
+        return pipeline + "/";
+    }
+
     /** Followed by a {@link io.millrace.engine.run.PartName}: a part of a snapshot, as a state folder has it. */
     static String parts(int pipeline) {
-        return pipeline + "/part/";
+        return of(pipeline) + "part/";
     }
 
     /** Followed by the name of a spilled file. */
     static String files(int pipeline) {
-        return pipeline + "/file/";
+        return of(pipeline) + "file/";
     }
 
     /** The {@link ShardLog} since the lane's parts were taken. It never leaves the job. */
     static String log(int pipeline) {
-        return pipeline + "/log";
+        return of(pipeline) + "log";
     }
 
     /** The {@link io.millrace.engine.recovery.Frontier} of a source's splits in the lane, as JSON. */
     static String source(int pipeline, int source) {
-        return pipeline + "/source/" + source;
+        return sources(pipeline) + source;
+    }
+
+    static String sources(int pipeline) {
+        return of(pipeline) + "source/";
     }
 }

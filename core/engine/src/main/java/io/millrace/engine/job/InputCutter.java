@@ -44,6 +44,10 @@ public final class InputCutter implements AutoCloseable {
     private final NavigableMap<Long, Issued> issued = new TreeMap<>();
     private final Map<Integer, String> tableSources = new TreeMap<>();
     private final Map<Integer, Source> sources = new TreeMap<>();
+
+    /** What keeps the gated sources of halted pipelines where they are. */
+    private final List<InputCut.SourceCut> haltedSources = new ArrayList<>();
+
     private final DatabaseSources databases;
     private final Member member;
 
@@ -73,11 +77,36 @@ public final class InputCutter implements AutoCloseable {
     /** @param hasCaughtUp whether it has all upstream tables as they were when their writers had caught up */
     public record Issued(Cut cut, boolean hasCaughtUp) {}
 
-    /** @param check whether all pipelines of the job can read a table */
-    public InputCutter(JobPlan plan, Timeline timeline, String job, Member.SchemaCheck check) {
+    /** The feeds of some pipelines have failed. The cutter cannot be used further, except to close it. */
+    public static final class FailedInputException extends Exception {
+        private static final long serialVersionUID = 1;
+        private final transient Map<String, Exception> causes;
+
+        FailedInputException(Map<String, Exception> causes) {
+            super(causes.toString());
+            this.causes = causes;
+        }
+
+        /** By pipeline. */
+        public Map<String, Exception> causes() {
+            return causes;
+        }
+    }
+
+    /**
+     * @param check whether all pipelines of the job can read a table
+     * @param halted the pipelines whose feeds it does not run, and whose gated sources get nothing
+     */
+    public InputCutter(JobPlan plan, Timeline timeline, String job, Member.SchemaCheck check, Set<String> halted) {
         this.plan = plan;
         this.timeline = timeline;
         for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
+            if (halted.contains(plan.pipeline(pipeline).name())) {
+                for (GraphNode.SourceNode node : plan.gatedSources(pipeline)) {
+                    haltedSources.add(new InputCut.SourceCut(pipeline, node.index(), Map.of(), Long.MIN_VALUE));
+                }
+                continue;
+            }
             for (GraphNode.SourceNode node : plan.externalSources(pipeline)) {
                 String topic = plan.pipeline(pipeline).tables().read().get(node.table());
                 if (topic != null && plan.gatedSources(pipeline).contains(node)) {
@@ -100,23 +129,40 @@ public final class InputCutter implements AutoCloseable {
      */
     public @Nullable InputCut next(IntFunction<PipelineProgress> delivered) throws Exception {
         boolean isReadable = true;
+        Map<String, Exception> failures = new TreeMap<>();
         for (Input input : inputs) {
-            Map<String, Long> positions = positions(delivered.apply(input.pipeline), input.node);
-            if (!hasStarted) {
-                input.ingestion = input.source.ingest(positions);
+            try {
+                isReadable &= ingest(input, positions(delivered.apply(input.pipeline), input.node));
+            } catch (InterruptedException e) {
+                throw e;
+            } catch (Exception e) {
+                failures.putIfAbsent(plan.pipeline(input.pipeline).name(), e);
             }
-            Source.Ingestion ingestion = input.ingestion;
-            if (ingestion != null) {
-                ingestion.delivered(positions);
-                isReadable &= ingestion.isReadable();
-            }
+        }
+        if (!failures.isEmpty()) {
+            throw new FailedInputException(failures);
         }
         if (!hasStarted) {
             hasStarted = true;
             databaseInputs = databases.subscribe(() -> {});
             member.readDatabases(databaseInputs);
         }
-        return isReadable && (!tableSources.isEmpty() || !databases.isEmpty()) ? cut() : null;
+        return isReadable && (!tableSources.isEmpty() || !databases.isEmpty() || !haltedSources.isEmpty())
+                ? cut()
+                : null;
+    }
+
+    /** Returns whether the input may be read. */
+    private boolean ingest(Input input, Map<String, Long> delivered) throws Exception {
+        if (!hasStarted) {
+            input.ingestion = input.source.ingest(delivered);
+        }
+        Source.Ingestion ingestion = input.ingestion;
+        if (ingestion == null) {
+            return true;
+        }
+        ingestion.delivered(delivered);
+        return ingestion.isReadable();
     }
 
     private static Map<String, Long> positions(PipelineProgress progress, int source) {
@@ -142,10 +188,12 @@ public final class InputCutter implements AutoCloseable {
         cut.watermarks().forEach((index, millis) -> inputs.get(index).watermarkMillis = millis);
         member.completed(cut, splits(gated), Set.of());
         member.committed(cut, Map.of(), Map.of());
-        List<InputCut.SourceCut> now = gated.stream()
-                .map(inputs::get)
-                .map(input -> new InputCut.SourceCut(
-                        input.pipeline, input.node, new TreeMap<>(input.ends), input.watermarkMillis))
+        List<InputCut.SourceCut> now = Stream.concat(
+                        gated.stream()
+                                .map(inputs::get)
+                                .map(input -> new InputCut.SourceCut(
+                                        input.pipeline, input.node, new TreeMap<>(input.ends), input.watermarkMillis)),
+                        haltedSources.stream())
                 .toList();
         // Most cuts of a quiet project take nothing new. The job keeps the last one, which then stands for the newer
         // points.

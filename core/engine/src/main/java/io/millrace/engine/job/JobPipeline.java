@@ -17,6 +17,7 @@ import java.util.function.Supplier;
  *
  * @param compiler makes its graph with the given connectors
  * @param position where its state was when the job took it over
+ * @param laneOffset decides the lanes of the sources that are not divided
  * @param deadLetters opens the destination of its dead letters
  */
 public record JobPipeline(
@@ -24,6 +25,7 @@ public record JobPipeline(
         Function<Connectors, Graph> compiler,
         DataflowPosition position,
         List<Transition.Skip> skips,
+        int laneOffset,
         Tables tables,
         Supplier<DeadLetters> deadLetters) {
     /**
@@ -40,6 +42,6 @@ public record JobPipeline(
     }
 
     JobPipeline from(DataflowPosition other) {
-        return new JobPipeline(lineage, compiler, other, skips, tables, deadLetters);
+        return new JobPipeline(lineage, compiler, other, skips, laneOffset, tables, deadLetters);
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.engine.run.InstanceId;
 import io.millrace.engine.run.Lanes;
 import io.millrace.engine.run.PartName;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -171,6 +172,17 @@ public final class JobPlan {
         return String.join("; ", parts);
     }
 
+    /** Some pipelines, and those that read their tables within the job. */
+    public Set<String> withReaders(Set<String> names) {
+        Set<String> all = new HashSet<>(names);
+        for (TableLink link : links) { // in the order of their readers
+            if (all.contains(pipeline(link.writer()).name())) {
+                all.add(pipeline(link.reader()).name());
+            }
+        }
+        return all;
+    }
+
     List<TableLink> links() {
         return links;
     }
@@ -226,7 +238,7 @@ public final class JobPlan {
 
     /** The lane of a source that is not divided. */
     int laneOfSource(int pipeline, int source) {
-        return lanes.spread(pipeline + source);
+        return lanes.spread(pipeline(pipeline).laneOffset() + source);
     }
 
     /** All readers of a partition have it in the same lane, so that one task can keep them at the same offset. */

@@ -25,6 +25,7 @@ public final class Stage extends JobTask {
     private final Frames frames;
     private final Map<Integer, Blobs> blobs;
     private final Map<Integer, HostedSlice> slices = new TreeMap<>();
+    private final CarriedState.@Nullable Export carried;
     private final StageInput input = new StageInput();
 
     // Null until the first round; before it, the blobs may still be imported.
@@ -55,9 +56,20 @@ public final class Stage extends JobTask {
         }
     }
 
-    /** @param frames for the next stage */
-    public Stage(JobPlan plan, int stage, Lanes lanes, BlobStore store, MemoryBudget budget, Frames frames) {
+    /**
+     * @param frames for the next stage
+     * @param carried null unless the job exports state for a successor
+     */
+    public Stage(
+            JobPlan plan,
+            int stage,
+            Lanes lanes,
+            BlobStore store,
+            MemoryBudget budget,
+            Frames frames,
+            CarriedState.@Nullable Export carried) {
         super(lanes);
+        this.carried = carried;
         this.plan = plan;
         this.stage = stage;
         this.lanes = lanes;
@@ -134,9 +146,15 @@ public final class Stage extends JobTask {
 
     private Report.Input export(LaneDeliveries own) throws Exception {
         own.await();
+        if (carried != null) {
+            carried.write(plan, stage, blobs);
+        }
         for (Map.Entry<Integer, Blobs> each : blobs.entrySet()) {
             int lane = each.getKey();
             for (String name : each.getValue().names("")) {
+                if (carried != null && carried.has(name)) {
+                    continue;
+                }
                 try (OutputStream out = StateChunk.divide((bytes, index) -> frames.send(
                         lane,
                         Message.of(

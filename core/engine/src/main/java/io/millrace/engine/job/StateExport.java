@@ -73,12 +73,18 @@ public final class StateExport implements AutoCloseable {
         return Objects.requireNonNull(end).epoch() > 0;
     }
 
+    /** Where the exported state of a pipeline is. */
+    public DataflowPosition position(int pipeline) {
+        return plan.pipeline(pipeline)
+                .position()
+                .after(Objects.requireNonNull(end).epoch(), end.clockMillis());
+    }
+
     /** Writes the state folder of one pipeline. The job must have ended, since this asks where its tables do. */
     public void write(int pipeline, Path target) throws IOException {
         JobPipeline own = plan.pipeline(pipeline);
         Graph graph = plan.graph(pipeline);
-        DataflowPosition position =
-                own.position().after(Objects.requireNonNull(end).epoch(), end.clockMillis());
+        DataflowPosition position = position(pipeline);
         SortedMap<PartName, Supplier<StateOutput>> parts = new TreeMap<>(snapshotOrder(graph));
         for (Path file : firstCopies(BlobNames.parts(pipeline)).values()) {
             try (InputStream bytes = Files.newInputStream(file)) {

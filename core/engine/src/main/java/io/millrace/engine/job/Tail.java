@@ -2,6 +2,7 @@ package io.millrace.engine.job;
 
 import io.millrace.base.Json;
 import io.millrace.engine.run.CloseSteps;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -34,13 +35,18 @@ public final class Tail extends JobTask {
     private TailCheckpoint current = TailCheckpoint.INITIAL;
     private long submittedEpoch;
     private boolean hasRun;
+    private @Nullable Closeable initialState;
 
     /** Null until the first round. */
     private @Nullable Conductor conductor;
 
-    /** @param log closed with this */
-    public Tail(JobPlan plan, BlobStore store, JobLog log) throws IOException {
+    /**
+     * @param log closed with this
+     * @param initialState closed when a checkpoint has been delivered, since the job cannot start from that state again
+     */
+    public Tail(JobPlan plan, BlobStore store, JobLog log, Closeable initialState) throws IOException {
         super(plan.lanes());
+        this.initialState = initialState;
         this.log = log;
         this.blobs = Objects.requireNonNull(store.byLane().get(0));
         this.pending = new PendingOutput(blobs);
@@ -99,6 +105,10 @@ public final class Tail extends JobTask {
         submittedEpoch = checkpoint.epoch();
         List<PendingOutput.Entry> entries = pending.through(checkpoint.epoch());
         thread.submit(() -> deliveries.deliver(id, checkpoint, entries));
+        if (initialState != null) {
+            thread.submit(initialState::close);
+            initialState = null;
+        }
     }
 
     /** It waits for the deliveries that have begun, so that a slow sink holds the job back. */

@@ -60,7 +60,7 @@ public final class SettledState implements AutoCloseable {
         if (extent.newestEpoch() > epoch
                 || EpochLogReader.read(folder, nodes, extent.firstEpoch()).next() > extent.firstEpoch()) {
             return "it has run epochs since its last snapshot";
-        } else if (fill != null && (fill.epochs().isEmpty() || fill.lastEpoch() > epoch)) {
+        } else if (fill != null && Math.max(fill.lastEpoch(), transition.forkedAt()) > epoch) {
             return "it has not finished an edit";
         }
         return LostInput.in(folder) == null ? null : "its sinks have results of lost events";

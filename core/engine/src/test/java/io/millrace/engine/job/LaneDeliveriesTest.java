@@ -135,6 +135,7 @@ class LaneDeliveriesTest {
                         TestGraphs.askedSums(new MemorySource(TestGraphs.WORDS, "a"), connectors.createSink(request)),
                 DataflowPosition.initial(),
                 List.of(),
+                0,
                 new JobPipeline.Tables(Map.of(), Map.of(), Set.of(), Set.of()),
                 () -> letters -> {});
         return new JobPlan(

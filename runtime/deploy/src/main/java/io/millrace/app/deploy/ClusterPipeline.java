@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -90,6 +91,26 @@ final class ClusterPipeline {
         }
     }
 
+    /**
+     * Whether a command has left it stopped, or has recorded a job without submitting it.
+     *
+     * @param earlierJobId the one that it had before that command
+     */
+    boolean isInterrupted(String earlierJobId) {
+        noteUnrecordedStop();
+        return now.isStopped() || (!now.jobId().equals(earlierJobId) && stateOfJob() == null);
+    }
+
+    /** Whether all its input has ended, after which Flink keeps no state. */
+    boolean hasEnded() {
+        noteUnrecordedStop();
+        return !now.isStopped() && "FINISHED".equals(stateOfJob());
+    }
+
+    boolean hasDelivered() {
+        return lastStatus().map(JobStatus::point).isPresent();
+    }
+
     Optional<JobStatus> lastStatus() {
         try (KafkaJobLog log = folder.openLog(now)) {
             return Optional.ofNullable(log.retrying(log::lastStatus));
@@ -155,11 +176,23 @@ final class ClusterPipeline {
         return UUID.randomUUID().toString().replace("-", "");
     }
 
-    /** Starts a job that writes the state of this stopped one to a topic, and ends. */
-    void export(String topic) {
+    /** Starts a job that writes the state of this stopped one to a topic, or to a shared folder, and ends. */
+    void export(String topic, JobStart.@Nullable Carry carry) {
         cancelExport();
         become(now.exporting(newJobId()));
-        send(Map.of(JobStart.EXPORT_OPTION, topic, "pipeline.name", now.name() + " (returning its state)"));
+        Map<String, String> options = new HashMap<>();
+        options.put(JobStart.EXPORT_OPTION, topic);
+        options.put("pipeline.name", now.name() + (carry == null ? " (returning its state)" : " (saving its state)"));
+        Optional.ofNullable(carry).ifPresent(some -> options.put(JobStart.CARRY_OPTION, some.toOption()));
+        send(options);
+    }
+
+    /** Where it leaves state for its successor. A further attempt replaces what an earlier one has written. */
+    String carryFolder() {
+        String savepoints = now.savepoints() == null ? cluster.describe().savepoints() : now.savepoints();
+        return Objects.requireNonNull(savepoints, "it could not have been stopped")
+                        .replaceFirst("/+$", "") + "/millrace-state-"
+                + now.progress().run();
     }
 
     /** An abandoned export job may still wait for slots, and would fence the sinks' next writer when it starts. */

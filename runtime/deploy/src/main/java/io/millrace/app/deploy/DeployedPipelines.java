@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -29,15 +30,19 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.eclipse.jetty.server.Server;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The pipelines of a folder that were deployed to Flink clusters. */
 public final class DeployedPipelines extends RecordedPipelines {
+    private static final Logger LOG = LoggerFactory.getLogger(DeployedPipelines.class);
     private static final long LOOK_MILLIS = 1_000;
 
     private final Liveness.Watch liveness = new Liveness.Watch("watches deployed pipelines");
@@ -52,10 +57,15 @@ public final class DeployedPipelines extends RecordedPipelines {
     private final Map<String, JobLink> links = new ConcurrentHashMap<>();
 
     private final Map<String, JobLink> linksByPipeline = new ConcurrentHashMap<>();
+
+    /** Null unless this process leads the project. */
+    private volatile @Nullable Consumer<String> notices;
+
+    private volatile @Nullable String problem;
     private boolean isClosed;
 
     private DeployedPipelines(Path project, Deployments folder, ScheduledExecutorService timer) {
-        super(folder, any -> true);
+        super(folder, all -> all);
         this.project = project;
         this.folder = folder;
         this.catchUps = new CatchUpWatch(folder);
@@ -73,8 +83,27 @@ public final class DeployedPipelines extends RecordedPipelines {
         return pipelines;
     }
 
+    /** Ends an operation whose command was killed. */
+    private void endInterruptedOperation() {
+        Consumer<String> ofLeader = notices;
+        try {
+            if (ofLeader != null && JobOperation.isRecorded(project)) {
+                Optional.ofNullable(JobOperation.tryBegin(project, ofLeader)).ifPresent(JobOperation::close);
+            }
+            problem = null;
+        } catch (MillraceException | KafkaException e) {
+            problem = e.getMessage();
+        }
+    }
+
+    @Override
+    public @Nullable String problem() {
+        return problem;
+    }
+
     private void look() {
         try {
+            endInterruptedOperation();
             newest = folder.all().stream()
                     .flatMap(each -> each.engine() == null ? Stream.of(look(each)) : lookAtJob(each).stream())
                     .toList();
@@ -95,6 +124,18 @@ public final class DeployedPipelines extends RecordedPipelines {
         PipelineStatus job = DeployedStatus.of(deployment, System.currentTimeMillis())
                 .catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
         JobLink link = links.get(deployment.name());
+        if (job.state() == PipelineStatus.State.FINISHED
+                && link != null
+                && link.hasOpenInput()
+                && !JobOperation.isRecorded(project)) {
+            job = job.with(
+                    PipelineStatus.State.FAILED,
+                    new PipelineStatus.Problem(
+                            "The job was stopped on its cluster, or by a command that was interrupted",
+                            "'millrace start " + deployment.pipelines().get(0) + "' resumes it.",
+                            System.currentTimeMillis(),
+                            null));
+        }
         return link != null && link.isOf(deployment)
                 ? link.statuses(deployment, job)
                 : HostedStatuses.plain(
@@ -151,8 +192,9 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     @Override
-    public void announce(Path states) {
+    public void lead(Path states, Consumer<String> newNotices) {
         LocalServer.announce(project, states);
+        notices = newNotices;
     }
 
     @Override
@@ -267,15 +309,29 @@ public final class DeployedPipelines extends RecordedPipelines {
 
     @Override
     public @Nullable PipelineStatus apply(String name, PipelineControl.Action action) {
-        return apply(folder, name, action);
+        return apply(project, name, action);
     }
 
     /** Does it without a {@code millrace up}; null if there is no such pipeline. */
     public static @Nullable PipelineStatus apply(Path folder, String name, PipelineControl.Action action) {
-        return apply(new Deployments(folder), name, action);
+        if (new Deployments(folder).having(name).isEmpty()) {
+            return null;
+        }
+        JobOperation operation = JobOperation.tryBegin(folder, LOG::info);
+        if (operation == null) {
+            throw new MillraceException(
+                    ErrorCode.IN_USE,
+                    "Another command is changing the jobs of this project",
+                    "Try again when 'millrace deploy' or the backup has ended.",
+                    null);
+        }
+        try (operation) {
+            return apply(operation, new Deployments(folder), name, action);
+        }
     }
 
-    private static @Nullable PipelineStatus apply(Deployments folder, String name, PipelineControl.Action action) {
+    private static @Nullable PipelineStatus apply(
+            JobOperation operation, Deployments folder, String name, PipelineControl.Action action) {
         Deployment deployment = folder.having(name).orElse(null);
         if (deployment == null) {
             return null;
@@ -291,7 +347,10 @@ public final class DeployedPipelines extends RecordedPipelines {
         ClusterPipeline pipeline = new ClusterPipeline(folder, deployment);
         switch (action) {
             case START -> pipeline.start();
-            case STOP -> pipeline.stop();
+            case STOP -> {
+                operation.keepStopped(deployment);
+                pipeline.stop();
+            }
             case RESTART -> {
                 pipeline.stop();
                 pipeline.start();

@@ -1,9 +1,11 @@
 package io.millrace.app.deploy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.app.job.JobStart;
 import io.millrace.planner.result.PlannedTable;
 import java.net.URI;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +40,9 @@ record Deployment(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Engine engine) {
     private static final String NO_JOB_YET = "none";
 
+    /** A valid id, which no cluster knows. */
+    private static final String UNSUBMITTED = "0".repeat(32);
+
     /** Earlier releases stored neither origin nor progress. */
     Deployment {
         origin = origin == null ? Origin.UNKNOWN : origin;
@@ -51,10 +56,17 @@ record Deployment(
      * @param localPipelines the file's pipelines that had state in {@code millrace up}, which the job has made stale
      * @param accepted the weaker guarantees that the user has accepted
      * @param boundedTables the sources that end
+     * @param registry the value of <code>${REGISTRY}</code>; null for Flink SQL, and in the records of earlier releases
      */
     record Origin(
-            @Nullable String broker, List<String> localPipelines, List<String> accepted, List<String> boundedTables) {
-        static final Origin UNKNOWN = new Origin(null, List.of(), List.of(), List.of());
+            @Nullable String broker,
+            List<String> localPipelines,
+            List<String> accepted,
+            List<String> boundedTables,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String registry) {
+        static final Origin UNKNOWN = new Origin(null, List.of(), List.of(), List.of(), null);
     }
 
     /**
@@ -63,6 +75,9 @@ record Deployment(
      * @param files named as for {@link io.millrace.server.project.RemotePipelines#hasFile}
      * @param start null until the state that it takes over has been uploaded
      * @param operator null on a session cluster
+     * @param carriesState whether its jar can leave state on the cluster for a successor; those of earlier releases cannot
+     * @param local the pipelines of its files that {@code millrace up} runs, while it applies an edit to them
+     * @param previous the stopped job that this one replaces, until this one has delivered a checkpoint
      */
     record Engine(
             List<String> files,
@@ -70,9 +85,19 @@ record Deployment(
             @Nullable JobStart start,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Operator operator) {
+            Operator operator,
+
+            boolean carriesState,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> local,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Deployment previous) {
+        Engine {
+            local = local == null ? List.of() : local;
+        }
+
         Engine with(JobStart newStart) {
-            return new Engine(files, pipelines, newStart, operator);
+            return new Engine(files, pipelines, newStart, operator, carriesState, local, previous);
         }
     }
 
@@ -94,7 +119,53 @@ record Deployment(
 
     Deployment with(Operator newOperator) {
         Engine own = Objects.requireNonNull(engine);
-        return with(new Engine(own.files(), own.pipelines(), own.start(), newOperator));
+        return with(new Engine(
+                own.files(),
+                own.pipelines(),
+                own.start(),
+                newOperator,
+                own.carriesState(),
+                own.local(),
+                own.previous()));
+    }
+
+    /** The same job for other files, some of whose pipelines run in {@code millrace up}. */
+    Deployment editing(Collection<String> files, Collection<String> local) {
+        Engine own = Objects.requireNonNull(engine);
+        return with(new Engine(
+                List.copyOf(files),
+                own.pipelines(),
+                own.start(),
+                own.operator(),
+                own.carriesState(),
+                List.copyOf(local),
+                own.previous()));
+    }
+
+    Deployment replacing(@Nullable Deployment previous) {
+        Engine own = Objects.requireNonNull(engine);
+        return with(new Engine(
+                own.files(), own.pipelines(), own.start(), own.operator(), own.carriesState(), own.local(), previous));
+    }
+
+    /** Stopped, and ready to be submitted for the first time. */
+    Deployment startingFrom(JobStart start) {
+        return with(Objects.requireNonNull(engine).with(start)).with(UNSUBMITTED, true, null, progress);
+    }
+
+    @Nullable
+    Deployment previous() {
+        return engine == null ? null : engine.previous();
+    }
+
+    boolean carriesState() {
+        return engine != null && engine.carriesState();
+    }
+
+    /** Whether it runs the native engine, on a cluster that Millrace controls. */
+    @JsonIgnore
+    boolean isOnSessionCluster() {
+        return engine != null && engine.operator() == null;
     }
 
     /** The same before its first job: the file is being taken from {@code millrace up}, or {@code deploy} was interrupted then. */

@@ -114,7 +114,11 @@ final class Deployments {
     }
 
     private Path file(String name, Mark mark) {
-        return folder.resolve(name + "." + mark.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        return folder.resolve(fileName(name, mark));
+    }
+
+    private static String fileName(String name, Mark mark) {
+        return name + "." + mark.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** The plan that the cluster was sent. */
@@ -228,6 +232,29 @@ final class Deployments {
         }
     }
 
+    /** Takes back the record of a job that has delivered nothing. The one that it was to replace takes its place. */
+    void withdraw(Deployment job) {
+        var unused = spec(job); // its jar goes with it
+        Deployment previous = job.previous();
+        if (previous == null) {
+            remove(job.name());
+        } else {
+            save(previous);
+            removeJars(job.name(), previous.jar());
+        }
+        ClusterPipeline.deleteLog(this, job);
+    }
+
+    /** Saves the record of a job that no longer needs the one that it has replaced. */
+    Deployment supersede(Deployment previous, Deployment next) {
+        var unused = spec(previous);
+        Deployment alone = next.replacing(null);
+        save(alone);
+        ClusterPipeline.deleteLog(this, previous);
+        removeJars(next.name(), next.jar());
+        return alone;
+    }
+
     void remove(String name) {
         try {
             Files.deleteIfExists(file(name));
@@ -253,6 +280,13 @@ final class Deployments {
         } catch (IOException e) {
             // They take room, and nothing else.
         }
+    }
+
+    /** Whether a file is the record, a mark or a jar of a deployment. */
+    static boolean isFileOf(String name, String file) {
+        return file.equals(name + ENDING)
+                || isJarOf(name, file)
+                || Stream.of(Mark.values()).anyMatch(mark -> file.equals(fileName(name, mark)));
     }
 
     private static boolean isJarOf(String name, String file) {

@@ -147,7 +147,7 @@ public final class FlinkDeployer {
                 .filter(traits::isBounded)
                 .map(PlannedTable::name)
                 .toList();
-        Deployment.Origin origin = new Deployment.Origin(wishes.bootstrapServers(), local, weaker, bounded);
+        Deployment.Origin origin = new Deployment.Origin(wishes.bootstrapServers(), local, weaker, bounded, null);
         Deployment next = write(name, planned, address, wishes, origin, there.libraries());
         if (before == null) {
             start(next, script, handOver, continues, wishes.isAnew());

@@ -33,12 +33,17 @@ final class HostedStatuses {
     private final Map<String, InputAge> ages = new ConcurrentHashMap<>();
     private final List<JobPipelineView> views = new ArrayList<>();
 
-    /** What the server knows about the input that it provides. */
+    /**
+     * What the server knows about the input that it provides.
+     *
+     * @param failures by pipeline, why it gets none
+     */
     record Input(
             @Nullable String waitingFor,
             Map<Integer, List<SourceProblem>> problems,
+            Map<String, SourceProblem> failures,
             ToLongFunction<String> behindSinceMillis) {
-        static final Input NOTHING = new Input(null, Map.of(), pipeline -> Long.MAX_VALUE);
+        static final Input NOTHING = new Input(null, Map.of(), Map.of(), pipeline -> Long.MAX_VALUE);
     }
 
     HostedStatuses(JobSpec spec, ClassLoader userClasses) {
@@ -89,9 +94,10 @@ final class HostedStatuses {
         }
         long now = System.currentTimeMillis();
         long oldest = ages.computeIfAbsent(pipeline, first -> new InputAge()).observe(backlogs, now);
+        SourceProblem failure = input.failures().get(pipeline);
         return Freshness.of(
                 Math.min(oldest, input.behindSinceMillis().applyAsLong(pipeline)),
-                stalledSinceMillis(spec, status, now),
+                failure == null ? stalledSinceMillis(spec, status, now) : Long.valueOf(failure.sinceMillis()),
                 stallMillis(spec),
                 now);
     }
@@ -130,7 +136,10 @@ final class HostedStatuses {
                             note,
                             progress,
                             refused,
-                            input.problems().getOrDefault(index, List.of())));
+                            Stream.concat(
+                                            Stream.ofNullable(input.failures().get(name)),
+                                            input.problems().getOrDefault(index, List.of()).stream())
+                                    .toList()));
         }
         return statuses;
     }

@@ -1,11 +1,13 @@
 package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
+import io.millrace.app.job.JobStart;
 import io.millrace.app.job.KafkaJobLog;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.Steps;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.planner.result.PlannedScript;
@@ -16,6 +18,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,11 +32,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Moves the pipelines of some files into one job that runs the native engine on a cluster, and back. The deployment's record says who
  * owns them: it is written before {@code millrace up} lets go, and removed after the state is back. So an interrupted move can be repeated.
+ *
+ * <p>An edit is two such moves of only the pipelines that it changes. The others keep running meanwhile, and their state stays on the cluster.
  */
 public final class JobDeployer {
     /** For the first checkpoint of a job. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+    private final JobOperation operation;
     private final JobFiles files;
     private final OperatorDeployer operator;
     private final Deployments folder;
@@ -56,8 +63,20 @@ public final class JobDeployer {
             List<String> runFolders,
             Addresses addresses) {}
 
+    /** Writes the jar of a job with some pipelines, and returns its record. */
+    @FunctionalInterface
+    private interface Records {
+        Deployment of(Map<String, PlannedScript> scripts) throws IOException;
+    }
+
     /** @param consent gets a description of a harm, and says whether the user accepts it */
-    public JobDeployer(Target target, PipelineRuntime runtime, Consumer<String> notices, Predicate<String> consent) {
+    public JobDeployer(
+            JobOperation operation,
+            Target target,
+            PipelineRuntime runtime,
+            Consumer<String> notices,
+            Predicate<String> consent) {
+        this.operation = operation;
         this.files = new JobFiles(target, runtime, notices, consent);
         this.operator = new OperatorDeployer(files, notices, consent);
         this.folder = files.folder();
@@ -99,13 +118,27 @@ public final class JobDeployer {
         if (running.size() == 1 && !wishes.isAnew() && !isEdited && continues(running.get(0), scripts, there, wishes)) {
             return;
         }
-        boolean isAnew = wishes.isAnew() || files.confirmsRebuild(scripts, running, isEdited);
-        Map<String, PlannedScript> moving = scripts;
-        if (!isAnew) {
-            takeBackForEdit(running, scripts.keySet());
-            moving = files.awaitLocalState();
+        Records records = some -> files.record(some, address, there.libraries(), wishes);
+        if (wishes.isAnew() || files.confirmsRebuild(scripts, running, isEdited)) {
+            moveOut(folder.fromScratch(records.of(scripts)), true, Map.of());
+            return;
         }
-        moveOut(files.record(moving, address, there.libraries(), wishes), isAnew);
+        Deployment rest = takeBackForEdit(running, scripts, wishes.parallelism(), records);
+        Map<String, PlannedScript> moving = files.awaitLocalState(rest);
+        if (rest == null) {
+            moveOut(records.of(moving), false, Map.of());
+        } else if (files.areAllIn(rest, moving) && !running.get(0).jar().equals(rest.jar())) {
+            notices.accept(name + " runs on the Flink cluster at " + rest.cluster() + ". It has kept its state.");
+        } else {
+            join(new ClusterPipeline(folder, rest), records.of(moving));
+        }
+    }
+
+    /** Replaces a job by one that also has the pipelines from {@code millrace up}, or other code. */
+    private void join(ClusterPipeline rest, Deployment next) throws Exception {
+        Map<String, JobStart.Origin> carried =
+                fetchState(rest, Set.copyOf(rest.now().pipelines()));
+        moveOut(next.replacing(rest.now().replacing(null)), false, carried);
     }
 
     private void check(
@@ -133,6 +166,7 @@ public final class JobDeployer {
         ClusterPipeline job = new ClusterPipeline(folder, before);
         job.become(before.with(before.parallelism(), wishes.savepoints()));
         boolean isRescaled = !Objects.equals(before.parallelism(), wishes.parallelism());
+        operation.keepRunning(before);
         if (isRescaled) {
             job.stop();
             job.become(job.now().with(wishes.parallelism(), wishes.savepoints()));
@@ -146,61 +180,112 @@ public final class JobDeployer {
         return true;
     }
 
-    /** An edit is applied by {@code millrace up}, under its rules. If it would not apply it, the jobs continue as they were. */
-    private void takeBackForEdit(List<Deployment> running, Set<String> names) throws IOException, InterruptedException {
-        List<ClusterPipeline> stopped = new ArrayList<>();
+    /**
+     * An edit is applied by {@code millrace up}, under its rules. If it would not apply it, the jobs continue as they were.
+     *
+     * @return the job that keeps the unchanged pipelines running; null if there are none
+     */
+    private @Nullable Deployment takeBackForEdit(
+            List<Deployment> running,
+            Map<String, PlannedScript> scripts,
+            @Nullable Integer parallelism,
+            Records records)
+            throws IOException, InterruptedException {
+        Set<String> staying = running.size() == 1 ? files.staying(running.get(0), scripts, parallelism) : Set.of();
+        if (!staying.isEmpty() && staying.size() == running.get(0).pipelines().size()) {
+            ClusterPipeline job = new ClusterPipeline(folder, running.get(0));
+            if (!job.hasEnded()) {
+                Deployment wider = editing(job.now(), scripts);
+                requireApplicable(wider, scripts);
+                job.become(wider);
+                return staying.size() == scripts.size() ? wider : start(job);
+            }
+        }
+        Map<String, JobStart.Origin> carried = new HashMap<>();
+        List<Deployment> stopped = new ArrayList<>();
+        for (Deployment each : running) {
+            ClusterPipeline job = new ClusterPipeline(folder, each);
+            carried.putAll(fetchState(job, staying));
+            stopped.add(job.now());
+        }
+        if (!carried.isEmpty()) {
+            return shrink(stopped.get(0), carried, scripts, records);
+        } else if (!running.isEmpty()) {
+            requireApplicable(null, scripts);
+        }
+        stopped.forEach(files::remove);
+        jobs.stream().filter(Deployment::awaitsFirstJob).forEach(files::remove);
+        return null;
+    }
+
+    /** Replaces a stopped job by one of the pipelines whose state it has left on the cluster. */
+    private Deployment shrink(
+            Deployment before,
+            Map<String, JobStart.Origin> carried,
+            Map<String, PlannedScript> scripts,
+            Records records)
+            throws IOException {
+        Map<String, PlannedScript> kept = new LinkedHashMap<>();
+        folder.spec(before).pipelines().forEach(pipeline -> kept.put(pipeline.name(), pipeline.script()));
+        kept.keySet().retainAll(carried.keySet());
+        Deployment written = records.of(kept);
+        Deployment rest =
+                editing(written.startingFrom(new JobStart(written.progress().run(), 0, carried)), scripts);
         try {
-            for (Deployment each : running) {
-                ClusterPipeline job = new ClusterPipeline(folder, each);
-                stopped.add(job);
-                fetchState(job);
-            }
-            ChangePlan.Pipeline undecided = running.isEmpty()
-                    ? null
-                    : files.pipelines().undecided(names).orElse(null);
-            if (undecided != null) {
-                throw new MillraceException(
-                        ErrorCode.DATA,
-                        String.valueOf(undecided.message()),
-                        "The job continues with the SQL before. Take it back with --to here, choose with 'millrace apply', and deploy again. Or add --begin-anew.",
-                        null);
-            }
-        } catch (MillraceException | IOException e) {
-            for (int index = 0; index < stopped.size(); index++) {
-                restart(stopped.get(index), running.get(index), e);
-            }
+            requireApplicable(rest, scripts);
+        } catch (MillraceException e) {
+            folder.removeJars(name, before.jar());
             throw e;
         }
-        stopped.forEach(job -> files.remove(job.now()));
-        jobs.stream().filter(Deployment::awaitsFirstJob).forEach(files::remove);
+        operation.keepRunning(rest);
+        ClusterPipeline job = new ClusterPipeline(folder, folder.supersede(before, rest));
+        Steps.done("edit recorded");
+        notices.accept(
+                "'millrace up' applies the edit. Staying on the cluster: " + String.join(", ", kept.keySet()) + ".");
+        return start(job);
     }
 
-    private static void restart(ClusterPipeline job, Deployment before, Exception cause) {
-        try {
-            if (!before.isStopped()) {
-                job.start();
-            }
-        } catch (MillraceException e) {
-            cause.addSuppressed(e);
+    private Deployment start(ClusterPipeline job) {
+        operation.keepRunning(job.now());
+        job.start();
+        job.awaitRunning();
+        return job.now();
+    }
+
+    private Deployment editing(Deployment job, Map<String, PlannedScript> scripts) {
+        return job.editing(
+                files.files(),
+                scripts.keySet().stream()
+                        .filter(each -> !job.pipelines().contains(each))
+                        .toList());
+    }
+
+    private void requireApplicable(@Nullable Deployment rest, Map<String, PlannedScript> scripts) {
+        files.assume(rest);
+        ChangePlan.Pipeline undecided =
+                files.pipelines().undecided(scripts.keySet()).orElse(null);
+        if (undecided != null) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    String.valueOf(undecided.message()),
+                    "The job continues with the SQL before. Take it back with --to here, choose with 'millrace apply', and deploy again. Or add --begin-anew.",
+                    null);
         }
     }
 
-    /** Stops a job, and leaves the state folders as {@code millrace up} is to find them. */
-    private void fetchState(ClusterPipeline job) throws IOException, InterruptedException {
+    /** Stops a job, and leaves the state folders as {@code millrace up} is to find them. See {@link StateMoves#download}. */
+    private Map<String, JobStart.Origin> fetchState(ClusterPipeline job, Set<String> staying)
+            throws IOException, InterruptedException {
         job.stop();
-        if (job.now().isStopped()) {
-            if (job.now().start().importCount() == 0) {
-                job.now().pipelines().forEach(files.pipelines()::forget); // from before a reset of the job
-            }
-            moves.download(job);
-            job.cancelExport();
-            return;
+        if (!job.now().isStopped()) {
+            files.forgetFinished(job.now());
+            return Map.of();
         }
-        files.forgetFinished(job.now());
+        return moves.download(job, staying);
     }
 
-    private void moveOut(Deployment written, boolean isAnew) throws Exception {
-        Deployment next = isAnew ? folder.fromScratch(written) : written;
+    private void moveOut(Deployment next, boolean isAnew, Map<String, JobStart.Origin> carried) throws Exception {
+        operation.keepRunning(next);
         if (isAnew) {
             replaceJobs(next);
         } else {
@@ -208,13 +293,17 @@ public final class JobDeployer {
         }
         ClusterPipeline job = new ClusterPipeline(folder, next);
         try {
-            job.become(files.takeOver(next, isAnew));
+            job.become(files.takeOver(next, isAnew, carried));
             job.start();
             job.awaitRunning();
             awaitFirstPoint(job);
         } catch (Exception e) {
             undo(job, e);
             throw e;
+        }
+        Deployment previous = next.previous();
+        if (previous != null) {
+            var unused = folder.supersede(previous, job.now());
         }
         notices.accept(name + " runs on the Flink cluster at " + next.cluster() + "."
                 + (isAnew ? " Its tables fill from the beginning of its input." : " It has kept its state."));
@@ -263,9 +352,14 @@ public final class JobDeployer {
                 } else {
                     job.become(job.now().stopped(null));
                 }
-                moves.download(job);
+                if (job.now().previous() == null) {
+                    var unused = moves.download(job, Set.of());
+                } else if (job.now().savepoint() != null || job.hasDelivered()) {
+                    notices.accept(name + " stays deployed, because it has completed a checkpoint.");
+                    return;
+                }
             }
-            files.remove(job.now());
+            folder.withdraw(job.now());
         } catch (MillraceException e) {
             cause.addSuppressed(e);
             notices.accept(name + " stays deployed, because it could not be taken back: " + e.getMessage()
@@ -288,12 +382,7 @@ public final class JobDeployer {
                 job.discard();
                 files.discardState(each);
             } else {
-                try {
-                    fetchState(job);
-                } catch (MillraceException | IOException e) {
-                    restart(job, each, e);
-                    throw e;
-                }
+                var unused = fetchState(job, Set.of());
             }
             files.remove(job.now());
             notices.accept(each.name() + " has ended on the cluster. 'millrace up' runs it from now on, "

@@ -27,6 +27,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The files that become one job of the native engine, and the steps of their move that are the same for every kind of cluster. */
@@ -50,6 +52,7 @@ final class JobFiles {
     private final PipelineRuntime runtime;
     private final Deployments folder;
     private final StateMoves moves;
+    private final String registry;
     private final Consumer<String> notices;
     private final Predicate<String> consent;
     private final String name;
@@ -70,6 +73,7 @@ final class JobFiles {
                 states,
                 target.runFolders());
         this.runtime = runtime;
+        this.registry = target.addresses().registry();
         this.folder = new Deployments(target.project());
         this.moves = new StateMoves(folder, states, runtime, notices);
         this.notices = notices;
@@ -112,9 +116,19 @@ final class JobFiles {
 
     MovingPipelines pipelines() {
         if (pipelines == null) {
-            pipelines = new MovingPipelines(project, runtime, new RecordedPipelines(folder, other -> !isOwn(other)));
+            pipelines = new MovingPipelines(project, runtime, others(null));
         }
         return pipelines;
+    }
+
+    /** Plans from now on as {@code millrace up} does while this is the record of the files; null if there is none. */
+    void assume(@Nullable Deployment own) {
+        pipelines = new MovingPipelines(project, runtime, others(own));
+    }
+
+    private RecordedPipelines others(@Nullable Deployment own) {
+        return new RecordedPipelines(
+                folder, all -> Stream.concat(all.filter(other -> !isOwn(other)), Stream.ofNullable(own)));
     }
 
     private boolean isOwn(Deployment deployment) {
@@ -212,6 +226,18 @@ final class JobFiles {
                 && old.changedFunctions(next).isEmpty();
     }
 
+    /** The pipelines whose state need not leave the cluster when a job gets these scripts. */
+    Set<String> staying(Deployment job, Map<String, PlannedScript> scripts, @Nullable Integer parallelism) {
+        return JobEdit.canCarry(job, JobSpec.maxParallelism(scripts.values(), parallelism))
+                ? JobEdit.staying(
+                        folder.spec(job).pipelines(),
+                        scripts,
+                        pipelines()::tables,
+                        (old, next) ->
+                                isSame(old.script(), next) && !pipelines().hasKnownFault(old.name(), old.script()))
+                : Set.of();
+    }
+
     /** Whether a job has exactly these files and pipelines. */
     boolean areAllIn(Deployment job, Map<String, PlannedScript> scripts) {
         return Set.copyOf(job.pipelines()).equals(scripts.keySet())
@@ -286,10 +312,16 @@ final class JobFiles {
                 .toList();
     }
 
-    /** Waits until {@code millrace up} runs the present SQL of all pipelines, and returns that. */
-    Map<String, PlannedScript> awaitLocalState() throws InterruptedException {
-        pipelines = null; // the state that has come back has its own plans
-        Map<String, PlannedScript> scripts = pipelines().plan(files());
+    /**
+     * Waits until {@code millrace up} runs the present SQL of the pipelines, and returns that of all.
+     *
+     * @param rest the job that still has some of them; null if there is none
+     */
+    Map<String, PlannedScript> awaitLocalState(@Nullable Deployment rest) throws InterruptedException {
+        assume(rest); // the state that has come back has its own plans
+        Map<String, PlannedScript> all = plan();
+        Map<String, PlannedScript> scripts = new LinkedHashMap<>(all);
+        scripts.keySet().removeIf(pipeline -> rest != null && rest.pipelines().contains(pipeline));
         MoveProgress progress = new MoveProgress(notices);
         for (List<String> lacking = lackingState(scripts); !lacking.isEmpty(); lacking = lackingState(scripts)) {
             boolean isPrepared = lacking.stream()
@@ -298,12 +330,12 @@ final class JobFiles {
                 throw new MillraceException(
                         ErrorCode.UNAVAILABLE,
                         "'millrace up' does not run the present SQL of " + String.join(", ", lacking),
-                        "Nothing runs on the cluster. See 'millrace status', and deploy again with the variables that the server has; or add --begin-anew.",
+                        "It is not on the cluster. See 'millrace status', and deploy again with the variables that the server has; or add --begin-anew.",
                         null);
             }
             progress.waitFor("'millrace up' to run the present SQL of " + String.join(", ", lacking));
         }
-        return scripts;
+        return all;
     }
 
     /** Writes the jar, and returns the record for it. */
@@ -332,18 +364,20 @@ final class JobFiles {
                         wishes.savepoints(),
                         wishes.parallelism(),
                         servedTables(scripts.values()),
-                        new Deployment.Origin(broker, List.of(), List.of(), List.of()),
+                        new Deployment.Origin(broker, List.of(), List.of(), List.of(), registry),
                         Progress.at(Map.of()),
-                        new Deployment.Engine(List.copyOf(files()), spec.pipelineNames(), null, null))
+                        new Deployment.Engine(
+                                List.copyOf(files()), spec.pipelineNames(), null, null, true, List.of(), null))
                 .inHandOver();
     }
 
     /**
      * Waits until {@code millrace up} has let go of the pipelines of a saved record, and uploads or discards their state.
      *
+     * @param carried the pipelines whose state is on the cluster already
      * @return the record from which their job can start
      */
-    Deployment takeOver(Deployment next, boolean isAnew) throws Exception {
+    Deployment takeOver(Deployment next, boolean isAnew, Map<String, JobStart.Origin> carried) throws Exception {
         Steps.done("move recorded");
         MoveProgress progress = new MoveProgress(notices);
         while (!folder.has(next, Deployments.Mark.RELEASED) && LocalServer.acknowledges(project.folder())) {
@@ -353,7 +387,7 @@ final class JobFiles {
             discardState(next);
             return next;
         }
-        JobStart start = moves.upload(next);
+        JobStart start = moves.upload(next, carried);
         Steps.done("state uploaded");
         return next.with(Objects.requireNonNull(next.engine()).with(start));
     }

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -58,13 +59,18 @@ final class JobLink implements AutoCloseable {
     private volatile @Nullable HostedStatuses statuses;
     private volatile @Nullable JobStatus status;
     private volatile HostedStatuses.Input input = HostedStatuses.Input.NOTHING;
-    private volatile @Nullable InputCutter cutter;
+    private volatile @Nullable JobInput provided;
     private volatile boolean isRunning;
     private volatile boolean isClosed;
 
     // Of the thread.
     private @Nullable RemoteWriters published;
     private long publishedEpoch = -1;
+
+    /** The pipelines that {@link #published} leaves out, so that their tables count as stopped. */
+    private Set<String> halted = Set.of();
+
+    private long failingSinceMillis = Long.MAX_VALUE;
 
     JobLink(Deployments folder, Deployment deployment, RemotePipelines.Server server) {
         this.folder = folder;
@@ -109,6 +115,13 @@ final class JobLink implements AutoCloseable {
         return known == null || newest == null ? null : new RemotePipelines.Published(known.plan(), newest);
     }
 
+    /** Whether the job has delivered a checkpoint, and its input had not ended then. */
+    boolean hasOpenInput() {
+        JobStatus newest = status;
+        JobStatus.Point point = newest == null ? null : newest.point();
+        return point != null && !point.hasEnded();
+    }
+
     Map<String, Long> leftOutRows(String pipeline) {
         JobStatus newest = status;
         return newest == null
@@ -118,8 +131,13 @@ final class JobLink implements AutoCloseable {
                         .leftOutRows();
     }
 
+    private @Nullable InputCutter cutter() {
+        JobInput own = provided;
+        return own == null ? null : own.cutter();
+    }
+
     List<String> caveats(String pipeline) {
-        InputCutter own = cutter;
+        InputCutter own = cutter();
         return own == null ? List.of() : own.caveats(pipeline);
     }
 
@@ -160,6 +178,7 @@ final class JobLink implements AutoCloseable {
             } finally {
                 publishPoint(log, newest == null ? null : newest.point());
             }
+            failingSinceMillis = Long.MAX_VALUE;
             return true;
         } catch (InterruptedException e) {
             throw e;
@@ -168,16 +187,16 @@ final class JobLink implements AutoCloseable {
                 throw new InterruptedException();
             }
             LOG.debug("Job {} cannot be followed.", deployment.name(), e);
+            failingSinceMillis = Math.min(failingSinceMillis, System.currentTimeMillis());
             SourceProblem problem = new SourceProblem(
                     "This server cannot follow the job or provide its input: " + e.getMessage(),
                     e instanceof MillraceException explained ? explained.hint() : null,
-                    System.currentTimeMillis(),
+                    failingSinceMillis,
                     false);
             input = new HostedStatuses.Input(
                     null,
-                    IntStream.range(0, spec.pipelines().size())
-                            .boxed()
-                            .collect(Collectors.toMap(index -> index, index -> List.of(problem))),
+                    Map.of(),
+                    spec.pipelineNames().stream().collect(Collectors.toMap(name -> name, name -> problem)),
                     pipeline -> Long.MAX_VALUE);
             closeCutter();
             return false;
@@ -201,19 +220,19 @@ final class JobLink implements AutoCloseable {
     }
 
     private void cutInput(KafkaJobLog log, JobPlan plan, @Nullable JobStatus newest) throws Exception {
-        InputCutter own =
-                cutter == null ? new InputCutter(plan, server.timeline(), deployment.name(), this::canRead) : cutter;
-        cutter = own;
-        InputCut cut = own.next(index -> newest == null
-                ? PipelineProgress.NOTHING
-                : newest.pipelines().getOrDefault(plan.pipeline(index).name(), PipelineProgress.NOTHING));
+        JobInput own =
+                provided == null ? new JobInput(plan, server.timeline(), deployment.name(), this::canRead) : provided;
+        provided = own;
+        InputCut cut = own.next(newest);
         if (cut != null) {
             log.publish(cut);
         }
+        InputCutter cutter = Objects.requireNonNull(own.cutter());
         input = new HostedStatuses.Input(
-                own.waitingFor(),
-                IntStream.range(0, plan.size()).boxed().collect(Collectors.toMap(index -> index, own::problems)),
-                own::behindSinceMillis);
+                cutter.waitingFor(),
+                IntStream.range(0, plan.size()).boxed().collect(Collectors.toMap(index -> index, cutter::problems)),
+                own.failures(),
+                cutter::behindSinceMillis);
     }
 
     private boolean canRead(String topic, Object schema) {
@@ -221,19 +240,29 @@ final class JobLink implements AutoCloseable {
     }
 
     private void closeCutter() {
-        Optional.ofNullable(cutter).ifPresent(InputCutter::close);
-        cutter = null;
+        Optional.ofNullable(provided).ifPresent(JobInput::close);
     }
 
     private void publishPoint(KafkaJobLog log, JobStatus.@Nullable Point point) throws InterruptedException {
         if (point != null && point.epoch() > publishedEpoch) {
             boolean isFirst = publishedEpoch < 0;
             publishedEpoch = point.epoch();
+            Set<String> failed = provided == null ? Set.of() : provided.halted();
+            if (!failed.equals(halted)) {
+                halted = failed;
+                unpublish(false);
+            }
             RemoteWriters own = published == null
-                    ? new RemoteWriters(server.timeline(), deployment.name(), writers, this::latestOffsets)
+                    ? new RemoteWriters(
+                            server.timeline(),
+                            deployment.name(),
+                            writers.stream()
+                                    .filter(writer -> !halted.contains(writer.pipeline()))
+                                    .toList(),
+                            this::latestOffsets)
                     : published;
             published = own;
-            Optional.ofNullable(cutter).ifPresent(current -> own.readDatabases(current::databases));
+            Optional.ofNullable(cutter()).ifPresent(current -> own.readDatabases(current::databases));
             RemoteWriters.Delivery delivery = delivery(point);
             own.publish(delivery);
             if (delivery.hasCaughtUp()) {
@@ -254,7 +283,7 @@ final class JobLink implements AutoCloseable {
     }
 
     private RemoteWriters.Delivery delivery(JobStatus.Point point) {
-        InputCutter own = cutter;
+        InputCutter own = cutter();
         InputCutter.Issued cut = own == null ? null : own.find(point.cut());
         Map<String, LogEnds> ends = new HashMap<>();
         Map<String, Long> watermarks = new HashMap<>();

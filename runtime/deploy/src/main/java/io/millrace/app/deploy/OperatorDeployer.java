@@ -202,13 +202,13 @@ public final class OperatorDeployer {
                 takeBack(old, true);
             }
         }
-        Deployment written = files.record(isAnew ? scripts : files.awaitLocalState(), ADDRESS, List.of(), wishes)
+        Deployment written = files.record(isAnew ? scripts : files.awaitLocalState(null), ADDRESS, List.of(), wishes)
                 .with(new Deployment.Operator(places.image(), places.jarUri(), 0, true));
         Deployment next = isAnew ? folder.fromScratch(written) : written;
         folder.save(next);
         Deployment started;
         try {
-            started = files.takeOver(next, isAnew).started(KubernetesFiles.objectName(next));
+            started = files.takeOver(next, isAnew, Map.of()).started(KubernetesFiles.objectName(next));
         } catch (Exception e) {
             files.remove(next); // no manifest names it yet
             throw e;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -70,7 +71,7 @@ final class OperatorReturn implements AutoCloseable {
             }
             complete = complete();
         }
-        moves.install(complete);
+        moves.install(complete, Set.of());
     }
 
     private Deployment.Operator operator() {

@@ -1,6 +1,8 @@
 package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
+import io.millrace.app.pipeline.Addresses;
+import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
@@ -8,9 +10,10 @@ import io.millrace.server.project.RemotePipelines;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,19 +21,20 @@ import org.jspecify.annotations.Nullable;
 /** The pipelines that are deployed, as far as the project's folder tells; it asks no cluster. */
 class RecordedPipelines implements RemotePipelines {
     private final Deployments folder;
-    private final Predicate<Deployment> counts;
+    private final UnaryOperator<Stream<Deployment>> view;
 
-    RecordedPipelines(Deployments folder, Predicate<Deployment> counts) {
+    /** @param view can leave records out, or put others in their place */
+    RecordedPipelines(Deployments folder, UnaryOperator<Stream<Deployment>> view) {
         this.folder = folder;
-        this.counts = counts;
+        this.view = view;
     }
 
     private Stream<Deployment> deployments() {
-        return folder.all().stream().filter(counts);
+        return view.apply(folder.all().stream());
     }
 
     private Stream<Deployment> readable() {
-        return folder.readable().stream().filter(counts);
+        return view.apply(folder.readable().stream());
     }
 
     @Override
@@ -49,10 +53,19 @@ class RecordedPipelines implements RemotePipelines {
         readable().forEach(deployment -> {
             Deployment.Engine engine = deployment.engine();
             if (engine != null) {
-                folder.spec(deployment)
-                        .pipelines()
+                JobSpec spec = folder.spec(deployment);
+                Addresses addresses = new Addresses(
+                        spec.broker(),
+                        Objects.requireNonNullElse(deployment.origin().registry(), SchemaRegistry.STANDARD_URL));
+                spec.pipelines()
                         .forEach(each -> hosted.put(
-                                each.name(), new Hosted(each.script(), engine.files(), engine.start() == null)));
+                                each.name(),
+                                new Hosted(
+                                        each.script(),
+                                        addresses,
+                                        engine.files(),
+                                        engine.local(),
+                                        engine.start() == null)));
             }
         });
         return hosted;

@@ -10,7 +10,6 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.job.JobPlan;
-import io.millrace.engine.job.JobStatus;
 import io.millrace.engine.job.StateExport;
 import io.millrace.engine.job.StateImport;
 import io.millrace.engine.recovery.SettledState;
@@ -21,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -45,18 +45,24 @@ final class StateMoves {
         return policy.resumes() || policy.writesVersionedTables();
     }
 
-    /** Writes the state of released pipelines to the broker, and returns how their job starts from it. */
-    JobStart upload(Deployment deployment) throws Exception {
+    /**
+     * Writes the state of released pipelines to the broker, and returns how their job starts from it.
+     *
+     * @param carried the pipelines whose state is on the cluster already
+     */
+    JobStart upload(Deployment deployment, Map<String, JobStart.Origin> carried) throws Exception {
         JobSpec spec = folder.spec(deployment);
         String run = deployment.progress().run();
         int workers = spec.maxParallelism(deployment.parallelism());
-        JobStart blank = JobStart.fromScratch(run, spec.pipelineNames(), workers);
-        JobPlan plan = spec.compile(blank, runtime.userClasses());
-        Map<String, JobStart.Origin> origins = new TreeMap<>(blank.pipelines());
+        Map<String, JobStart.Origin> origins = new TreeMap<>(
+                JobStart.fromScratch(run, spec.pipelineNames(), workers).pipelines());
+        origins.putAll(carried);
+        JobPlan plan = spec.compile(new JobStart(run, 0, origins), runtime.userClasses());
         Map<Integer, SettledState> opened = new TreeMap<>();
         try (KafkaJobLog log = folder.openLog(deployment)) {
             for (int index = 0; index < plan.size(); index++) {
-                if (keepsState(spec.pipelines().get(index).script())) {
+                if (!carried.containsKey(plan.pipeline(index).name())
+                        && keepsState(spec.pipelines().get(index).script())) {
                     opened.put(index, open(spec.pipelines().get(index), plan.graph(index)));
                 }
             }
@@ -70,9 +76,11 @@ final class StateMoves {
                         new JobStart.Origin(
                                 state.lineage().id(),
                                 position,
-                                state.transition().skips()));
+                                state.transition().skips(),
+                                null));
             }
             requireRoom(deployment, new JobStart(run, 0, origins), workers);
+            requireSameLanes(deployment, new JobStart(run, 0, origins));
             JobPlan target = plan.from(spec.pipelineNames().stream()
                     .map(name -> Objects.requireNonNull(origins.get(name)).position())
                     .toList());
@@ -111,6 +119,19 @@ final class StateMoves {
                     "The state of " + deployment.name() + " cannot be split for " + workers + " workers",
                     "It stays here. Ask for at most " + start.maxParallelism()
                             + ", or compute it again with --begin-anew.",
+                    null);
+        }
+    }
+
+    /** Carried state is stored by lane, and the pipeline with the most shards decides their number. */
+    private static void requireSameLanes(Deployment deployment, JobStart start) {
+        if (start.carriedPipelines().stream()
+                .anyMatch(name -> start.of(name).position().shards() != start.maxParallelism())) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "A pipeline that is to join " + deployment.name() + " has more shards than that job",
+                    "It stays here. Deploy again with --parallelism " + start.maxParallelism()
+                            + ", or deploy its file as a job of its own.",
                     null);
         }
     }
@@ -170,19 +191,34 @@ final class StateMoves {
                 null);
     }
 
-    /** Replaces the state folders of a stopped job's pipelines with its state. It can be repeated, and the job can still be started. */
-    void download(ClusterPipeline job) throws IOException, InterruptedException {
+    /**
+     * Replaces the state folders of a stopped job's pipelines with its state. It can be repeated, and the job can still be started.
+     *
+     * @param staying the pipelines whose state is left on the cluster instead
+     * @return how a successor takes them over. If the job has not run, it lacks those whose state is still here
+     */
+    Map<String, JobStart.Origin> download(ClusterPipeline job, Set<String> staying)
+            throws IOException, InterruptedException {
         Deployment stopped = job.now();
+        if (stopped.start().importCount() == 0
+                && stopped.start().carriedPipelines().isEmpty()) {
+            stopped.pipelines().forEach(states::forget); // from before a reset of the job
+        }
         if (stopped.savepoint() == null) {
             requireNothingDelivered(job);
-            return;
+            if (stopped.start().carriedPipelines().isEmpty()) {
+                return Map.of();
+            }
         }
+        JobStart.Carry carry = staying.isEmpty() ? null : new JobStart.Carry(job.carryFolder(), staying);
         try (StateDownload download =
                 openDownload(stopped, UUID.randomUUID().toString().substring(0, 8), "")) {
-            job.export(download.topic());
+            job.export(download.topic(), carry);
             job.awaitRunning();
             read(job, download);
-            install(download);
+            install(download, staying);
+            job.cancelExport();
+            return carry == null ? Map.of() : download.origins(carry);
         }
     }
 
@@ -198,16 +234,16 @@ final class StateMoves {
         KafkaJobLog log = folder.openLog(job);
         String topic = log.createExport(attempt); // this leaves no connection open
         Path spool = states.root().resolveSibling("returning-" + job.name() + spoolSuffix);
-        return new StateDownload(spec, plan, log, topic, new StateExport(plan, spool));
+        return new StateDownload(spec, job.start(), plan, log, topic, new StateExport(plan, spool));
     }
 
-    void install(StateDownload complete) {
-        complete.install(states, this::keepsState);
+    void install(StateDownload complete, Set<String> staying) {
+        complete.install(states, pipeline -> !staying.contains(pipeline.name()) && keepsState(pipeline.script()));
     }
 
     /** A job without a checkpoint has delivered nothing, so what is here is still right. */
     private static void requireNothingDelivered(ClusterPipeline job) {
-        if (job.lastStatus().map(JobStatus::point).isPresent()) {
+        if (job.hasDelivered()) {
             throw new MillraceException(
                     ErrorCode.DATA,
                     "The cluster has no checkpoint of " + job.now().name() + " any more",

@@ -42,7 +42,8 @@ public final class JobMain {
         Submission submission = new Submission(
                 option(cluster, JobStart.OPTION)
                         .orElseThrow(() -> new IllegalArgumentException("Submit this jar with 'millrace deploy'.")),
-                option(cluster, JobStart.EXPORT_OPTION).orElse(null));
+                option(cluster, JobStart.EXPORT_OPTION).orElse(null),
+                option(cluster, JobStart.CARRY_OPTION).orElse(null));
         flink.configure(settings(submission, cluster));
         int lanes = submission.plan().lanes().total();
         flink.setMaxParallelism(lanes)

@@ -84,6 +84,7 @@ public record JobSpec(
                             placeholders, () -> ScriptGraphs.link(each.script(), defaults, connectors, userClasses)),
                     origin.position(),
                     origin.skips(),
+                    origin.carried() == null ? all.size() : origin.carried().laneOffset(),
                     each.tables(),
                     () -> ScriptGraphs.deadLetters(broker, each.name(), each.script())));
         }

@@ -1,5 +1,6 @@
 package io.millrace.app.job;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
@@ -11,9 +12,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.apache.flink.configuration.PipelineOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that a job has begun with. It is the same in every submission that continues that job.
@@ -29,12 +33,38 @@ public record JobStart(String run, long importCount, Map<String, Origin> pipelin
     /** The option that makes a job hand its state back and end: the topic to write it to. */
     public static final String EXPORT_OPTION = "millrace.job.export";
 
-    /** @param lineage see {@link io.millrace.dataflow.Lineage#id} */
-    public record Origin(String lineage, DataflowPosition position, List<Transition.Skip> skips) {
+    /** With {@link #EXPORT_OPTION}, a {@link Carry} as JSON. */
+    public static final String CARRY_OPTION = "millrace.job.carry";
+
+    /** The pipelines whose state a job writes to a shared folder, for its successor. */
+    public record Carry(String folder, Set<String> pipelines) {
+        public String toOption() {
+            return Json.mapper().valueToTree(this).toString();
+        }
+    }
+
+    /**
+     * Where an earlier job has left the state of a pipeline; see {@link io.millrace.engine.job.CarriedState}.
+     *
+     * @param index of the pipeline in that job
+     */
+    public record Carried(String folder, int index, int laneOffset) {}
+
+    /**
+     * @param lineage see {@link io.millrace.dataflow.Lineage#id}
+     * @param carried null if its state comes through the broker, or it has none
+     */
+    public record Origin(
+            String lineage,
+            DataflowPosition position,
+            List<Transition.Skip> skips,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Carried carried) {
         /** Of a pipeline without state. */
         static Origin initial(int shards) {
             return new Origin(
-                    UUID.randomUUID().toString(), DataflowPosition.initial().withShards(shards), List.of());
+                    UUID.randomUUID().toString(), DataflowPosition.initial().withShards(shards), List.of(), null);
         }
     }
 
@@ -64,6 +94,13 @@ public record JobStart(String run, long importCount, Map<String, Origin> pipelin
                 .mapToInt(origin -> origin.position().shards())
                 .max()
                 .orElse(Limits.SHARDS);
+    }
+
+    /** The pipelines whose state an earlier job has left on the cluster. */
+    public Set<String> carriedPipelines() {
+        return pipelines.keySet().stream()
+                .filter(name -> of(name).carried() != null)
+                .collect(Collectors.toSet());
     }
 
     public Origin of(String pipeline) {

@@ -1,5 +1,8 @@
 package io.millrace.app.job;
 
+import io.millrace.base.Json;
+import io.millrace.engine.job.BlobStore;
+import io.millrace.engine.job.CarriedState;
 import io.millrace.engine.job.JobLog;
 import io.millrace.engine.job.JobPlan;
 import io.millrace.spill.MemoryBudget;
@@ -8,6 +11,8 @@ import java.io.Serializable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +20,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param start a {@link JobStart} as JSON
  * @param exportTopic null unless the job only hands its state back
+ * @param carry a {@link JobStart.Carry} as JSON; null unless it exports state for a successor
  */
-record Submission(String start, @Nullable String exportTopic) implements Serializable {
+record Submission(
+        String start,
+        @Nullable String exportTopic,
+        @Nullable String carry) implements Serializable {
     /** By start. A job has a class loader of its own, so this has what its tasks in one process share. */
     private static final Map<String, Loaded> LOADED = new HashMap<>();
 
@@ -50,6 +59,37 @@ record Submission(String start, @Nullable String exportTopic) implements Seriali
         Loaded loaded = load();
         return new KafkaJobLog(
                 loaded.spec().broker(), loaded.start().run(), loaded.start().importCount(), exportTopic);
+    }
+
+    /** Gives a task that has no checkpoint the state that an earlier job has left for it. */
+    void readCarried(int stage, BlobStore store) throws IOException {
+        Loaded loaded = load();
+        for (int index = 0; index < loaded.plan().size(); index++) {
+            JobStart.Carried from =
+                    loaded.start().of(loaded.plan().pipeline(index).name()).carried();
+            if (from != null) {
+                CarriedState.read(new SharedFolder(from.folder()), from.index(), loaded.plan(), index, stage, store);
+            }
+        }
+    }
+
+    /** To be called when a checkpoint has been delivered, after which no task reads that state again. */
+    void deleteCarried() throws IOException {
+        load().start().pipelines().values().stream()
+                .flatMap(origin -> Stream.ofNullable(origin.carried()))
+                .map(carried -> new SharedFolder(carried.folder()))
+                .distinct()
+                .forEach(SharedFolder::delete);
+    }
+
+    CarriedState.@Nullable Export carriedExport() throws IOException {
+        if (carry == null) {
+            return null;
+        }
+        JobStart.Carry parsed = Json.mapper().readValue(carry, JobStart.Carry.class);
+        return new CarriedState.Export(
+                new SharedFolder(parsed.folder()),
+                parsed.pipelines().stream().map(spec().pipelineNames()::indexOf).collect(Collectors.toSet()));
     }
 
     /** An equal share of the process's memory for each of its slots. */

@@ -52,7 +52,7 @@ final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInp
     public void initializeState(StateInitializationContext context) throws Exception {
         JobPlan plan = submission.plan();
         if (stage == plan.stageCount()) {
-            task = new Tail(plan, restore(plan.lanes().only(0)), submission.openLog());
+            task = new Tail(plan, restore(plan.lanes().only(0)), submission.openLog(), submission::deleteCarried);
             return;
         }
         Environment flink = getContainingTask().getEnvironment();
@@ -62,7 +62,18 @@ final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInp
                 .get(index);
         Frames frames =
                 new Frames(this::emit, lanesOfTasks(plan, flink.getWriter(0).getNumberOfSubpartitions()));
-        task = new Stage(plan, stage, lanes, restore(lanes), Submission.budgetOfSlot(index, slots), frames);
+        BlobStore restored = restore(lanes);
+        if (!context.isRestored()) {
+            submission.readCarried(stage, restored);
+        }
+        task = new Stage(
+                plan,
+                stage,
+                lanes,
+                restored,
+                Submission.budgetOfSlot(index, slots),
+                frames,
+                submission.carriedExport());
     }
 
     private static List<Lanes> lanesOfTasks(JobPlan plan, int tasks) {

@@ -2,6 +2,7 @@ package io.millrace.app.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.app.job.JobStart;
 import io.millrace.base.Json;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.engine.job.InputCut;
@@ -40,7 +41,7 @@ class JobRecordsTest {
                  "engine": {"files": ["books"], "pipelines": ["debits"], "start": {"run": "r", "importCount": 9, "pipelines": {"debits":
                    {"lineage": "l", "position": {"epoch": 144, "clockMillis": 5, "randomKey": "00"}, "skips": [{"split": "t-0", "from": 1, "to": 2}]}}}}}""");
 
-        RecordedPipelines recorded = new RecordedPipelines(folder, any -> true);
+        RecordedPipelines recorded = new RecordedPipelines(folder, all -> all);
 
         assertThat(List.of(recorded.hasFile("books"), recorded.hasFile("debits"), recorded.has("debits")))
                 .containsExactly(true, false, true);
@@ -52,6 +53,27 @@ class JobRecordsTest {
                         .position()
                         .epoch())
                 .isEqualTo(144);
+    }
+
+    @Test
+    void readsAJobThatReplacesAnotherAndTheIntentOfItsOperation() throws IOException {
+        String record = """
+                {"name": "books", "cluster": "http://flink.invalid:8081", "jobId": "%s", "jar": "books-0123abcd.jar", "isStopped": true, "savepoint": null,
+                 "savepoints": null, "parallelism": 2, "tables": [], "progress": {"run": "r", "catchUp": null, "positions": {}},
+                 "origin": {"broker": "b:1", "localPipelines": [], "accepted": [], "boundedTables": [], "registry": "http://r"},
+                 "engine": {"files": ["books"], "pipelines": ["debits"], "carriesState": true, "local": ["total"], "previous": %s,
+                   "start": {"run": "r", "importCount": 0, "pipelines": {"debits": {"lineage": "l", "position": {"epoch": 1, "clockMillis": 5, "randomKey": "00"},
+                     "skips": [], "carried": {"folder": "s3://b/millrace-state-q", "index": 2, "laneOffset": 3}}}}}}""";
+
+        Deployment job =
+                Json.mapper().readValue(record.formatted("2", record.formatted("1", "null")), Deployment.class);
+
+        assertThat(job.start().of("debits").carried()).isEqualTo(new JobStart.Carried("s3://b/millrace-state-q", 2, 3));
+        assertThat(job.previous()).extracting(Deployment::jobId).isEqualTo("1");
+        assertThat(Json.mapper()
+                        .readValue("{\"version\": 1, \"runs\": {\"r\": \"1\"}}", JobOperation.Intent.class)
+                        .runs())
+                .isEqualTo(Map.of("r", "1"));
     }
 
     @Test

@@ -21,7 +21,7 @@ public record Addresses(String log, String registry) {
     }
 
     /** The same for texts that differ in the addresses only. States are known by it, so it stays as it is. */
-    String meaning(String text) {
+    public String meaning(String text) {
         return text.replace(log, "BROKER").replace(registry, SchemaRegistry.STANDARD_URL);
     }
 }

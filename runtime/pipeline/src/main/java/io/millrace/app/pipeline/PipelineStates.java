@@ -512,7 +512,7 @@ public final class PipelineStates {
         return root.resolve(pipeline).resolve(name);
     }
 
-    Addresses addresses() {
+    public Addresses addresses() {
         return addresses;
     }
 
@@ -563,6 +563,12 @@ public final class PipelineStates {
     /** Forgets all state of a pipeline, which must not run. */
     public void delete(String pipeline) {
         of(pipeline).delete();
+    }
+
+    /** The same for state that is outdated, so that the server does not take it for lost. */
+    public void forget(String pipeline) {
+        delete(pipeline);
+        setKnownLineages(pipeline, KnownLineages.ANY);
     }
 
     /** A version runs on Flink: it keeps no state here, and writes over what others go on from. Only what they are is kept. */

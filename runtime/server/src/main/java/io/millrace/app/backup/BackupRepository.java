@@ -92,7 +92,7 @@ public final class BackupRepository {
      * @param keep how many backups remain afterwards; 0 keeps all
      * @param mayTakeOver whether to continue backups that another copy of the project has written
      */
-    BackupControl.Result add(ProjectLayout project, int keep, boolean mayTakeOver) {
+    BackupControl.Result add(ProjectLayout project, JobStates jobs, int keep, boolean mayTakeOver) {
         if (FileLocation.isHere(root) && (project.folder().startsWith(root) || root.startsWith(project.home()))) {
             throw new MillraceException(
                     ErrorCode.USAGE,
@@ -105,7 +105,7 @@ public final class BackupRepository {
             claim(identity, mayTakeOver);
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return write(project, identity, keep);
+                    return write(project, jobs, identity, keep);
                 } catch (PinnedFiles.ChangedException e) {
                     if (attempt == ATTEMPTS) {
                         throw e;
@@ -148,14 +148,15 @@ public final class BackupRepository {
         }
     }
 
-    private BackupControl.Result write(ProjectLayout project, Identity identity, int keep) throws IOException {
+    private BackupControl.Result write(ProjectLayout project, JobStates jobs, Identity identity, int keep)
+            throws IOException {
         List<String> ids = new ArrayList<>(list());
         String newest = ids.isEmpty() ? null : ids.get(ids.size() - 1);
         ChunkStore chunks = chunks();
         Manifest manifest;
         long pauseMillis;
         try (PinnedFiles pins = new PinnedFiles()) {
-            ProjectImage image = ProjectImage.take(project, pins);
+            ProjectImage image = ProjectImage.take(project, pins, jobs);
             pauseMillis = image.pauseMillis();
             manifest = new Manifest(
                     System.currentTimeMillis(),

@@ -32,6 +32,7 @@ public final class Backups implements BackupControl, AutoCloseable {
 
     private final Liveness.Watch liveness = new Liveness.Watch("takes scheduled backups");
     private final ProjectLayout project;
+    private final JobStates jobs;
     private final Settings settings;
     private final Notices notices;
     private final Thread schedule = Threads.daemon("backups", liveness.vital(this::runSchedule));
@@ -45,9 +46,14 @@ public final class Backups implements BackupControl, AutoCloseable {
      * @param repository where backups go unless a request names another place
      * @param interval null if there is no schedule
      * @param keep how many backups are kept in the repository; 0 keeps all
+     * @param skipsJobs whether backups may lack the state of jobs on clusters
      */
     public record Settings(
-            @Nullable BackupRepository repository, @Nullable Duration interval, int keep) {
+            @Nullable BackupRepository repository, @Nullable Duration interval, int keep, boolean skipsJobs) {
+        JobStates orSkip(JobStates jobs) {
+            return skipsJobs ? JobStates.SKIP : jobs;
+        }
+
         /** Other places belong to whoever named them, and nothing expires there. */
         int keepIn(BackupRepository target) {
             return isConfigured(target) ? keep : 0;
@@ -69,7 +75,8 @@ public final class Backups implements BackupControl, AutoCloseable {
         }
     }
 
-    public Backups(ProjectLayout project, Settings settings, Notices notices) {
+    public Backups(ProjectLayout project, JobStates jobs, Settings settings, Notices notices) {
+        this.jobs = settings.orSkip(jobs);
         this.project = project;
         this.settings = settings;
         this.notices = notices;
@@ -80,7 +87,8 @@ public final class Backups implements BackupControl, AutoCloseable {
      *
      * @param target null for the repository of the settings
      */
-    public static Result takeStopped(ProjectLayout project, Settings settings, @Nullable BackupRepository target)
+    public static Result takeStopped(
+            ProjectLayout project, JobStates jobs, Settings settings, @Nullable BackupRepository target)
             throws IOException {
         BackupRepository repository = target == null ? settings.requireRepository() : target;
         Path data = project.data();
@@ -95,7 +103,7 @@ public final class Backups implements BackupControl, AutoCloseable {
         try (claim) {
             Closeable lock = data == null ? null : BrokerFiles.lock(data);
             try (lock) {
-                return repository.add(project, settings.keepIn(repository), true);
+                return repository.add(project, settings.orSkip(jobs), settings.keepIn(repository), true);
             }
         }
     }
@@ -150,7 +158,7 @@ public final class Backups implements BackupControl, AutoCloseable {
     private Result take(BackupRepository repository, boolean isRequested) {
         running.lock();
         try {
-            Result result = repository.add(project, settings.keepIn(repository), isRequested);
+            Result result = repository.add(project, jobs, settings.keepIn(repository), isRequested);
             if (settings.isConfigured(repository)) {
                 newest = result.id();
                 problem = null;

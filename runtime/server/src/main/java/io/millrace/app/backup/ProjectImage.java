@@ -2,6 +2,7 @@ package io.millrace.app.backup;
 
 import io.millrace.backbone.BrokerFiles;
 import io.millrace.backbone.WritePause;
+import io.millrace.base.AtomicFile;
 import io.millrace.server.catalog.storage.CatalogKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,27 @@ record ProjectImage(List<PinnedFiles.Entry> files, long pauseMillis) {
     private static final List<String> DEFINITIONS = List.of("columns", "deployed");
 
     /** @param pins keeps the files readable until it is closed */
-    static ProjectImage take(ProjectLayout project, PinnedFiles pins) throws IOException {
+    static ProjectImage take(ProjectLayout project, PinnedFiles pins, JobStates jobs) throws IOException {
+        // With an external broker, a job and its checkpoints outlive this machine together with the log.
+        try (JobStates.Paused paused = (project.data() == null ? JobStates.SKIP : jobs).pause()) {
+            ProjectImage image = take(project, pins, paused);
+            if (!paused.effects().isEmpty()) {
+                Path note = RestoreEffects.jobsFile(project);
+                AtomicFile.write(note, String.join("\n", paused.effects()));
+                image.files()
+                        .addAll(pins.pinFolder(
+                                project.marks(),
+                                ProjectLayout.FILES + ".millrace/",
+                                (path, name, isFolder) -> path.equals(note),
+                                name -> true,
+                                name -> false));
+            }
+            return image;
+        }
+    }
+
+    private static ProjectImage take(ProjectLayout project, PinnedFiles pins, JobStates.Paused jobs)
+            throws IOException {
         Path data = project.data();
         ProjectImage core =
                 data == null ? new ProjectImage(states(project, pins), 0) : logAndStates(project, data, pins);
@@ -49,7 +70,8 @@ record ProjectImage(List<PinnedFiles.Entry> files, long pauseMillis) {
             files.addAll(PinnedFiles.scan(
                     project.marks().resolve(name),
                     ProjectLayout.FILES + ".millrace/" + name + "/",
-                    ProjectImage::isFinished));
+                    (path, file, isFolder) ->
+                            isFinished(path, file, isFolder) && !jobs.isRecord().test(file)));
         }
         files.addAll(PinnedFiles.scan(project.secure(), ProjectLayout.SECURE, ProjectImage::isFinished));
         files.addAll(pins.pinFolder(

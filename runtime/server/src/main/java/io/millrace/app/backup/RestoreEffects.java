@@ -5,6 +5,9 @@ import io.millrace.app.pipeline.TableTraits;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,8 +20,13 @@ final class RestoreEffects {
 
     private RestoreEffects() {}
 
-    /** A line for each table of a restored project that may repeat or miss rows. */
-    static List<String> of(ProjectLayout project) {
+    /** Has the {@link JobStates.Paused#effects} of the last backup that has paused jobs. */
+    static Path jobsFile(ProjectLayout project) {
+        return project.marks().resolve("backed-up-jobs");
+    }
+
+    /** A line for each table of a restored project that may repeat or miss rows, and for each job. */
+    static List<String> of(ProjectLayout project) throws IOException {
         PipelineStates states = new PipelineStates(project.states(), BROKER);
         TableTraits traits = new TableTraits(RestoreEffects.class.getClassLoader());
         List<String> lines = new ArrayList<>();
@@ -35,6 +43,15 @@ final class RestoreEffects {
                 }
             } catch (MillraceException e) {
                 lines.add(pipeline + ": any of its sinks may get rows again. " + e.getMessage());
+            }
+        }
+        if (Files.exists(jobsFile(project))) {
+            lines.addAll(Files.readAllLines(jobsFile(project)));
+        }
+        for (String file : Storage.list(project.marks().resolve("deployed")).keySet()) {
+            if (file.endsWith(".json")) {
+                lines.add(file.substring(0, file.lastIndexOf('.'))
+                        + ": takes over the original's job on a cluster, whose state is not in the backup");
             }
         }
         return lines;

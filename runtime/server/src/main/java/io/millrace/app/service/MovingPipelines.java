@@ -1,7 +1,7 @@
 package io.millrace.app.service;
 
-import io.millrace.app.pipeline.KnownLineages;
 import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.app.pipeline.PlanFaults;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.engine.align.Timeline;
 import io.millrace.engine.job.JobPipeline;
@@ -121,6 +121,12 @@ public final class MovingPipelines {
                         .anyMatch(editable -> editable.create().definedName().equals(Optional.of(table.name())));
     }
 
+    /** Whether this release would correct the plan of a version, which takes an edit. */
+    public boolean hasKnownFault(String pipeline, PlannedScript version) {
+        PlannedScript fresh = PlanFaults.isOfEarlierPlanner(version) ? plans.plan(pipeline) : null;
+        return fresh != null && !PlanFaults.correctedBy(version, fresh).isEmpty();
+    }
+
     /** The pipelines that read tables of some pipelines, and write tables that these read. */
     public List<String> between(Set<String> moving) {
         Timeline layers = new Timeline(InstantSource.system());
@@ -152,7 +158,6 @@ public final class MovingPipelines {
 
     /** Deletes the state of a pipeline. The server will not take it for lost. */
     public void forget(String pipeline) {
-        project.states().delete(pipeline);
-        project.states().setKnownLineages(pipeline, KnownLineages.ANY);
+        project.states().forget(pipeline);
     }
 }

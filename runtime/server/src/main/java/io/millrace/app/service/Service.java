@@ -366,9 +366,12 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     /** Lazy, since a status takes the counters of all nodes. */
     private Stream<PipelineStatus> unsortedStatuses() {
+        ProjectLoop control = loop;
         return Stream.concat(
                 supervisors.values().stream().filter(Supervisor::isPipeline).map(Supervisor::status),
-                elsewhere.statuses().stream().filter(status -> !isPipelineHere(status.name())));
+                elsewhere.statuses().stream()
+                        .filter(status -> !isPipelineHere(status.name()))
+                        .map(status -> control == null ? status : control.withDifference(status)));
     }
 
     private boolean isPipelineHere(String name) {

@@ -1,13 +1,20 @@
 package io.millrace.server.control;
 
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.engine.align.Timeline;
 import io.millrace.engine.run.Alignment;
+import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.serve.pipeline.PipelineStatus;
+import io.millrace.server.project.JobDifference;
+import io.millrace.server.project.Notices;
 import io.millrace.server.project.RemotePipelines;
 import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.server.supervisor.Supervisor;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +26,50 @@ final class HostedPipelines implements RemotePipelines.Server {
     /** After so many the pipelines are stopped all the same, and {@code millrace deploy} says what keeps their state from moving. */
     private static final int DRAIN_ATTEMPTS = 10;
 
+    /** The same for a wait that is not timed, and is repeated twice a second. */
+    private static final int MAX_LOOKS = 60;
+
     private final ProjectPipelineFactory factory;
     private final Map<String, Supervisor> supervisors;
+    private final Notices notices;
+    private volatile Map<String, Found> differences = Map.of();
+    private @Nullable ProjectCatalog compared;
     private int attempts;
+    private int looks;
+
+    private record Found(JobDifference difference, long sinceMillis) {}
 
     /** @param supervisors a live view, by pipeline */
-    HostedPipelines(ProjectPipelineFactory factory, Map<String, Supervisor> supervisors) {
+    HostedPipelines(ProjectPipelineFactory factory, Map<String, Supervisor> supervisors, Notices notices) {
+        this.notices = notices;
         this.factory = factory;
         this.supervisors = supervisors;
+    }
+
+    /** Finds out how the jobs differ from the files, if either have changed. */
+    void compareWithFiles() {
+        ProjectCatalog catalog = factory.plans().catalog();
+        if (catalog.equals(compared)) {
+            return;
+        }
+        Map<String, Found> next = new HashMap<>();
+        JobDifference.of(factory.plans(), factory.project().states().addresses())
+                .forEach((name, difference) -> {
+                    Found known = differences.get(name);
+                    if (known == null || !known.difference().equals(difference)) {
+                        notices.say(name, name + ": " + difference.reason() + " " + JobDifference.HINT);
+                        known = new Found(difference, System.currentTimeMillis());
+                    }
+                    next.put(name, known);
+                });
+        differences = next;
+        compared = catalog;
+    }
+
+    /** From any thread. */
+    PipelineStatus withDifference(PipelineStatus status) {
+        Found found = differences.get(status.name());
+        return found == null ? status : found.difference().addTo(status, found.sinceMillis());
     }
 
     /**
@@ -40,13 +83,24 @@ final class HostedPipelines implements RemotePipelines.Server {
         leaving.keySet()
                 .removeIf(name -> !hosted.containsKey(name) || !hosted.get(name).takesState());
         if (!leaving.isEmpty()
-                && (leaving.values().stream().anyMatch(Supervisor::isChanging) || !drain(leaving.keySet()))) {
+                && (leaving.values().stream().anyMatch(Supervisor::isChanging)
+                        || isReadingJob(leaving.keySet(), hosted)
+                        || !drain(leaving.keySet()))) {
             return leaving.keySet();
         }
         attempts = 0;
+        looks = 0;
         leaving.values().forEach(Supervisor::settleOnClose);
         leaving.values().forEach(Supervisor::end);
         return Set.of();
+    }
+
+    /** The job that they join has stopped, and hands them only what it computes from now on. */
+    private boolean isReadingJob(Set<String> leaving, Map<String, RemotePipelines.Hosted> hosted) {
+        Set<String> joined = new HashSet<>(hosted.keySet());
+        joined.removeIf(name ->
+                leaving.contains(name) || !requireNonNull(hosted.get(name)).takesState());
+        return !timeline().haveTakenLastPoints(leaving, joined) && ++looks < MAX_LOOKS;
     }
 
     private boolean drain(Set<String> pipelines) {

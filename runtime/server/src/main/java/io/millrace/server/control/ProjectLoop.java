@@ -131,7 +131,7 @@ public final class ProjectLoop implements AutoCloseable {
                 }),
                 text -> notices.say(null, text));
         this.files = new ProjectWatcher(factory.project(), elsewhere, factory.plans(), this::fileRead);
-        this.jobs = new HostedPipelines(factory, supervisors);
+        this.jobs = new HostedPipelines(factory, supervisors, notices);
         this.rebuilds = new RemoteRebuilds(
                 factory.project().folder(), elsewhere, new LocalLayers(factory), factory.servedTables()::holdOnly);
     }
@@ -177,7 +177,7 @@ public final class ProjectLoop implements AutoCloseable {
         }
         factory.alertWith(alerts, elsewhere::has);
         factory.alignReads(supervisors::get, elsewhere);
-        elsewhere.announce(factory.project().states().root());
+        elsewhere.lead(factory.project().states().root(), text -> notices.say(null, text));
         steps.attempt(HAND_OVER, rebuilds::update);
         showElsewhere();
         factory.editable().activate();
@@ -210,6 +210,11 @@ public final class ProjectLoop implements AutoCloseable {
         return lastCatalog;
     }
 
+    /** The status of a pipeline on a cluster, with any change that waits for {@code millrace deploy}. From any thread. */
+    public PipelineStatus withDifference(PipelineStatus status) {
+        return jobs.withDifference(status);
+    }
+
     public Revisions revisions() {
         return revisions;
     }
@@ -219,7 +224,7 @@ public final class ProjectLoop implements AutoCloseable {
         ProjectImage last = revisions.image();
         CatalogImage recorded = factory.catalog().image();
         boolean isHalfDone = !recorded.pending().isEmpty();
-        String problem = steps.problem();
+        String problem = steps.problem() == null ? elsewhere.problem() : steps.problem();
         revisions.publish(new ProjectImage(
                 0,
                 last != null && isHalfDone
@@ -301,6 +306,7 @@ public final class ProjectLoop implements AutoCloseable {
             });
             steps.attempt("update the row policies", factory.policies()::confirm);
         }
+        steps.attempt("compare the jobs with the files", jobs::compareWithFiles);
         steps.attempt("update the editable tables", factory.editable()::update);
         takeUp(factory.plans().catalog());
         Map<String, String> notes = files.notes();

@@ -33,6 +33,7 @@ import io.millrace.server.decision.VersionLifecycle;
 import io.millrace.server.editable.DefinitionCheck;
 import io.millrace.server.editable.EditableRenames;
 import io.millrace.server.project.Failures;
+import io.millrace.server.project.JobDifference;
 import io.millrace.server.project.Project;
 import io.millrace.server.project.ProjectGraph;
 import io.millrace.server.project.ProjectPlans;
@@ -143,6 +144,17 @@ public final class ChangePlanner {
                 found.put(name, error(name, e));
             }
         });
+        JobDifference.of(plans, project.states().addresses())
+                .forEach((name, difference) -> found.put(
+                        name,
+                        new ChangePlan.Pipeline(
+                                name,
+                                ChangePlan.Action.DEPLOY,
+                                difference.reason(),
+                                null,
+                                List.of(),
+                                List.of(),
+                                List.of())));
         // A typo can hide a statement, and then nothing is removed.
         boolean hasErrors = found.values().stream().anyMatch(each -> each.action() == ChangePlan.Action.ERROR);
         Set<String> written = wanted.values().stream()

@@ -256,7 +256,10 @@ public final class ProjectPlans implements ProjectPlanner.Placement {
 
     /** Whether a pipeline or its file is deployed to a cluster. */
     public boolean isRemote(Pipeline pipeline) {
-        return remoteFiles.contains(pipeline.file().path()) || hosted.containsKey(pipeline.name());
+        return hosted.containsKey(pipeline.name())
+                || (remoteFiles.contains(pipeline.file().path())
+                        && hosted.values().stream()
+                                .noneMatch(each -> each.local().contains(pipeline.name())));
     }
 
     /** As they were when the catalog was read. */

@@ -1,5 +1,6 @@
 package io.millrace.server.project;
 
+import io.millrace.app.pipeline.Addresses;
 import io.millrace.engine.align.Timeline;
 import io.millrace.engine.job.JobPlan;
 import io.millrace.engine.job.JobStatus;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Pipelines of a folder that run on other machines. They are shown and controlled like those of this process. */
@@ -52,10 +54,13 @@ public interface RemotePipelines extends AutoCloseable {
     /**
      * A pipeline that runs on the native engine, within a job.
      *
+     * @param addresses those in its script
      * @param files those of its job, named as for {@link #hasFile}
+     * @param local the pipelines of those files that run here, while an edit is applied to them
      * @param takesState whether its job is about to take over the state that it has here
      */
-    record Hosted(PlannedScript script, List<String> files, boolean takesState) {}
+    record Hosted(
+            PlannedScript script, Addresses addresses, List<String> files, List<String> local, boolean takesState) {}
 
     /** By name. */
     default Map<String, Hosted> hosted() {
@@ -112,8 +117,13 @@ public interface RemotePipelines extends AutoCloseable {
     @Nullable
     PipelineStatus apply(String name, PipelineControl.Action action);
 
-    /** Tells {@code millrace deploy} that this process runs the folder, and where the state of its pipelines is. */
-    default void announce(Path states) {}
+    /** Tells {@code millrace deploy} that this process runs the folder, and where the state of its pipelines is. It ends interrupted commands from now on. */
+    default void lead(Path states, Consumer<String> notices) {}
+
+    /** Why an interrupted command cannot be ended; null if there is none. */
+    default @Nullable String problem() {
+        return null;
+    }
 
     /**
      * The work of a job on the events from before it started, during which its tables have partial results.

@@ -72,9 +72,10 @@ class BackupRepositoryTest {
 
     @Test
     void storesWhatIsNewAndExpiresWhatIsOld() throws IOException {
-        String first = repository.add(project, 2, true).id();
+        String first = repository.add(project, JobStates.SKIP, 2, true).id();
         Files.writeString(segment, "more", StandardOpenOption.APPEND);
-        assertThat(repository.add(project, 2, true).writtenBytes()).isEqualTo((1 << 20) + 4);
+        assertThat(repository.add(project, JobStates.SKIP, 2, true).writtenBytes())
+                .isEqualTo((1 << 20) + 4);
 
         assertThat(files(restore(first, "first").folder()))
                 .containsExactlyInAnyOrder(
@@ -89,7 +90,8 @@ class BackupRepositoryTest {
 
         Path chunks = Path.of(repository.location(), "chunks");
         int before = files(chunks).size();
-        assertThat(repository.add(project, 2, true).writtenBytes()).isZero();
+        assertThat(repository.add(project, JobStates.SKIP, 2, true).writtenBytes())
+                .isZero();
         assertThat(repository.ids()).hasSize(2).doesNotContain(first);
         assertThat(files(chunks)).hasSize(before - 1);
         assertThat(restore(null, "last").folder().resolve(relative)).hasSameBinaryContentAs(segment);
@@ -103,7 +105,7 @@ class BackupRepositoryTest {
 
     @Test
     void aNewBackupSurvivesARuleThatExpiresOldPieces() throws IOException {
-        repository.add(project, 2, true);
+        repository.add(project, JobStates.SKIP, 2, true);
         FileTime old = FileTime.from(Instant.now().minus(Storage.MAX_AGE.multipliedBy(2)));
         Collection<Path> pieces =
                 Storage.list(Path.of(repository.location(), "chunks")).values();
@@ -111,7 +113,7 @@ class BackupRepositoryTest {
             Files.setLastModifiedTime(piece, old);
         }
 
-        repository.add(project, 2, true);
+        repository.add(project, JobStates.SKIP, 2, true);
         for (Path piece : pieces) {
             if (!Storage.isFresh(piece)) {
                 Files.delete(piece);
@@ -124,13 +126,14 @@ class BackupRepositoryTest {
 
     @Test
     void anInterruptedBackupLeavesTheEarlierOnes() throws IOException {
-        String first = repository.add(project, 1, true).id();
+        String first = repository.add(project, JobStates.SKIP, 1, true).id();
         Files.writeString(project.folder().resolve("b.sql"), "b");
         Files.writeString(project.folder().resolve("c.sql"), "c");
         // A folder in the place of the second new chunk.
         Path obstacle = Path.of(repository.location(), "chunks", Storage.sha256(new byte[] {'c'}, 0, 1), "x");
         Files.createDirectories(obstacle);
-        assertThatThrownBy(() -> repository.add(project, 1, true)).hasMessageContaining("failed");
+        assertThatThrownBy(() -> repository.add(project, JobStates.SKIP, 1, true))
+                .hasMessageContaining("failed");
 
         assertThat(repository.ids()).containsExactly(first);
         Restore.of(repository, null).verify();
@@ -138,7 +141,7 @@ class BackupRepositoryTest {
 
     @Test
     void aRestoreRefusesDamageAndUsedFolders() throws IOException {
-        var unused = repository.add(project, 0, true);
+        var unused = repository.add(project, JobStates.SKIP, 0, true);
         assertThatThrownBy(() -> restore(null, "shop")).hasMessageContaining("is not empty");
         assertThat(segment).exists();
         assertThatThrownBy(() -> restore("20240101-000000-000", "other")).hasMessageContaining("There is no backup");
@@ -153,7 +156,7 @@ class BackupRepositoryTest {
 
     @Test
     void aHalfRestoredFolderDoesNotStart() {
-        var unused = repository.add(project, 0, true);
+        var unused = repository.add(project, JobStates.SKIP, 0, true);
         Path target = folder.resolve("other");
         var unusedToo = Restore.of(repository, null).into(target, () -> {
             assertThatThrownBy(() -> Restore.requireFinished(target)).hasMessageContaining("did not finish");
@@ -164,19 +167,21 @@ class BackupRepositoryTest {
 
     @Test
     void othersDoNotExpireTheBackupsOfAProject() {
-        var unused = repository.add(project, 1, false);
-        assertThatThrownBy(() -> repository.add(layout(folder.resolve("new")), 1, true))
+        var unused = repository.add(project, JobStates.SKIP, 1, false);
+        assertThatThrownBy(() -> repository.add(layout(folder.resolve("new")), JobStates.SKIP, 1, true))
                 .hasMessageContaining("another project");
         ProjectLayout copy = restore(null, "copy");
-        assertThatThrownBy(() -> repository.add(copy, 1, false)).hasMessageContaining("another copy");
+        assertThatThrownBy(() -> repository.add(copy, JobStates.SKIP, 1, false)).hasMessageContaining("another copy");
 
-        assertThat(repository.add(copy, 1, true).expired()).isEqualTo(1);
-        assertThatThrownBy(() -> repository.add(project, 1, false)).hasMessageContaining("another copy");
+        assertThat(repository.add(copy, JobStates.SKIP, 1, true).expired()).isEqualTo(1);
+        assertThatThrownBy(() -> repository.add(project, JobStates.SKIP, 1, false))
+                .hasMessageContaining("another copy");
     }
 
     @Test
     void aRequestCannotNameALocation() {
-        try (Backups backups = new Backups(project, new Backups.Settings(null, null, 1), (name, text) -> {})) {
+        try (Backups backups =
+                new Backups(project, JobStates.SKIP, new Backups.Settings(null, null, 1, false), (name, text) -> {})) {
             assertThatThrownBy(() -> backups.backUp("../a.sql")).hasMessageContaining("cannot read this request");
             assertThatThrownBy(() -> backups.backUp(null)).hasMessageContaining("No location");
         }

@@ -74,7 +74,8 @@ class LogBackupTest {
             for (int i = 0; i < BACKUPS; i++) {
                 long wanted = committed.get() + 60;
                 Await.until("more is committed", () -> committed.get() > wanted || writer.isDone());
-                committedBefore.put(repository.add(project, 0, true).id(), wanted);
+                committedBefore.put(
+                        repository.add(project, JobStates.SKIP, 0, true).id(), wanted);
             }
             isOver = true;
             assertThat(writer.get()).as("the producer saw no error").isTrue();

@@ -22,6 +22,8 @@ public record ChangePlan(List<Pipeline> pipelines) {
         REBUILD,
         /** It waits until the user chooses. */
         DECIDE,
+        /** Its file is deployed to a cluster, so it waits for {@code millrace deploy}. */
+        DEPLOY,
         /** Its SQL cannot run. */
         ERROR;
 

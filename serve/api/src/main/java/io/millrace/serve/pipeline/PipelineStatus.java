@@ -119,21 +119,29 @@ public record PipelineStatus(
 
     /** The same pipeline, with what it has left to do and how current it is. */
     public PipelineStatus withProgress(boolean newHasWorkLeft, Freshness newFreshness) {
-        return withInput(newHasWorkLeft, newFreshness, sourceProblem);
+        return withInput(note, newHasWorkLeft, newFreshness, sourceProblem);
     }
 
     /** The same pipeline, with a source that is not up to date. */
     public PipelineStatus withSourceProblem(Problem newSourceProblem) {
-        return withInput(hasWorkLeft, freshness, newSourceProblem);
+        return withInput(note, hasWorkLeft, freshness, newSourceProblem);
+    }
+
+    /** The same pipeline, with another sentence for people. */
+    public PipelineStatus withNote(String newNote) {
+        return withInput(newNote, hasWorkLeft, freshness, sourceProblem);
     }
 
     private PipelineStatus withInput(
-            boolean newHasWorkLeft, Freshness newFreshness, @Nullable Problem newSourceProblem) {
+            @Nullable String newNote,
+            boolean newHasWorkLeft,
+            Freshness newFreshness,
+            @Nullable Problem newSourceProblem) {
         return new PipelineStatus(
                 name,
                 engine,
                 state,
-                note,
+                newNote,
                 uptimeMillis,
                 nodes,
                 edges,

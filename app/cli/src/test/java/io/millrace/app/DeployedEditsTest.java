@@ -1,0 +1,162 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.base.FileTrees;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A project changes while it runs on a real Flink cluster. Its events expire first, so only the state can give the right tables. */
+@Tag("slow")
+@Tag("extended")
+@Tag("cluster")
+@Tag("moves")
+class DeployedEditsTest {
+    private static final List<String> PROJECT = List.of();
+    private static final List<String> BOOKS = List.of("books");
+
+    @TempDir
+    private Path state;
+
+    @TempDir
+    private Path folder;
+
+    @TempDir
+    private Path other;
+
+    @Test
+    void unchangedViewsKeepTheirStateOnTheCluster() throws Exception {
+        try (FlinkProcesses flink = FlinkProcesses.start(state);
+                MovingProject project = new MovingProject(folder)) {
+            RunningFolder up = project.server();
+            project.deploy(PROJECT, "--to", flink.place(), "--parallelism", "2");
+            project.expireTransfers();
+            Path localCopy = folder.resolve(".millrace/broker/pipelines/credits");
+            assertThat(localCopy).isNotEmptyDirectory();
+            FileTrees.delete(localCopy);
+
+            project.editTurnover();
+            Path books = folder.resolve("books.sql");
+            Files.writeString(
+                    books,
+                    "CREATE MATERIALIZED VIEW payers AS SELECT COUNT(*) AS n FROM debits;\n" + Files.readString(books));
+            RunningFolder.until("the status shows the edit", () -> up.text("/api/pipelines/turnover")
+                    .contains("its job runs the earlier version"));
+            assertThat(up.command("plan"))
+                    .contains("turnover: waits for 'millrace deploy'", "payers: waits")
+                    .doesNotContain("credits");
+            assertThat(project.deploy(BOOKS)).containsPattern("Staying on the cluster: .*credits");
+            project.assertRight();
+            project.assertAtOnePoint(5);
+            up.awaitRows("payers", "7");
+            assertThat(up.text("/api/pipelines/payers")).contains("Runs on the Flink cluster");
+            assertThat(up.command("plan")).contains("No changes");
+
+            project.editTurnover(); // which also removes the added view
+            project.deploy(BOOKS, "--parallelism", "3");
+            flink.replaceTaskManager();
+            project.raiseFee();
+            project.assertRight();
+            assertThat(localCopy).doesNotExist();
+            assertThat(flink.runningJobs()).hasSize(1);
+            RunningFolder.until("the carried state is deleted", () -> {
+                try (Stream<Path> files = Files.list(state)) {
+                    return files.noneMatch(file -> file.toString().contains("millrace-state-"));
+                }
+            });
+
+            project.deploy(PROJECT, "--to", "here");
+            project.raiseFee();
+            project.assertRight();
+        }
+    }
+
+    @Test
+    void theServerEndsAKilledEditAndTwoCommandsLeaveOneJob() throws Exception {
+        try (FlinkProcesses flink = FlinkProcesses.start(state);
+                MovingProject project = new MovingProject(folder)) {
+            String[] deploy = project.arguments(BOOKS, "--to", flink.place());
+            try (CommandProcess first = CommandProcess.start(other, deploy);
+                    CommandProcess second = CommandProcess.start(other, deploy)) {
+                assertThat(first.await(RunningFolder.LIMIT)).as(first.err()).isZero();
+                assertThat(second.await(RunningFolder.LIMIT)).as(second.err()).isZero();
+            }
+            assertThat(flink.runningJobs()).hasSize(1);
+            project.expireTransfers();
+
+            project.editTurnover();
+            for (String step : List.of("job stopped", "edit recorded", "state uploaded")) {
+                try (CommandProcess killed = KilledAtStep.start(other, step, 1, deploy)) {
+                    assertThat(killed.await(RunningFolder.LIMIT))
+                            .as(killed.err())
+                            .isEqualTo(137);
+                }
+                project.raiseFee();
+                project.assertDebits();
+                assertThat(flink.runningJobs()).as(step).hasSize(1);
+            }
+            project.assertRight();
+            project.deploy(BOOKS);
+            project.assertRight();
+            assertThat(project.server().text("/api/pipelines/turnover")).contains("Runs on the Flink cluster");
+        }
+    }
+
+    @Test
+    void aBackupHasTheStateOfTheJobAndItsCopyOwnsNoJob() throws Exception {
+        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\nallow-ddl: true\n");
+        CommandRun.file(folder, "sales.sql", """
+                CREATE TABLE sales (cents int) WITH (connector = 'kafka', topic = 'sales', properties.bootstrap.servers = '${BROKER}',
+                  scan.startup.mode = 'earliest-offset', format = 'json');""");
+        CommandRun.file(folder, "rates.sql", "CREATE TABLE rates (id int PRIMARY KEY, rate int);");
+        String file = CommandRun.file(
+                folder,
+                "total.sql",
+                "CREATE MATERIALIZED VIEW total AS SELECT sum(cents * rate) AS cents FROM sales, rates;");
+        Path backups = other.resolve("backups");
+        Path copy = other.resolve("copy");
+        try (FlinkProcesses flink = FlinkProcesses.start(state)) {
+            try (RunningFolder up = new RunningFolder(folder, 1);
+                    PortScript db = up.port()) {
+                assertThat(db.run("INSERT INTO rates VALUES (1, 1)")).isEqualTo("1");
+                sell(up, 1_000, "1000");
+                CommandRun.succeed("deploy", file, "--to", flink.place());
+                sell(up, 200, "1200");
+                up.expire("sales");
+                for (String ddl : List.of(
+                        "DROP MATERIALIZED VIEW total",
+                        "ALTER MATERIALIZED VIEW total RENAME TO whole",
+                        "ALTER TABLE rates ALTER rate TYPE bigint USING rate + 1")) {
+                    assertThat(db.run(ddl)).as(ddl).startsWith("0A000").contains("cluster");
+                }
+
+                up.command("backup", backups.toString());
+                sell(up, 30, "1230");
+            }
+            assertThat(CommandRun.of("backup", backups.toString(), "--folder", folder.toString())
+                            .err())
+                    .contains("would lack the state of total");
+
+            assertThat(CommandRun.succeed("restore", backups.toString(), copy.toString()))
+                    .contains("total: ran as a job", "--confirm-restore");
+            assertThat(CommandRun.of("stop", "total", "--folder", copy.toString())
+                            .exitCode())
+                    .isNotZero();
+            try (RunningFolder up = new RunningFolder(copy, 1, "--confirm-restore")) {
+                sell(up, 4, "1204");
+            }
+            assertThat(flink.runningJobs()).hasSize(1);
+        }
+    }
+
+    private static void sell(RunningFolder up, int cents, String total) throws Exception {
+        up.post("/api/topics/sales", List.of(Map.of("cents", cents)));
+        up.awaitRows("total", total);
+    }
+}

@@ -1,0 +1,227 @@
+package io.millrace.app.deploy;
+
+import io.millrace.app.backup.UnconfirmedRestore;
+import io.millrace.base.AtomicFile;
+import io.millrace.base.Json;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.flink.cluster.FlinkCluster;
+import io.millrace.server.project.FolderClaim;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The right to change a project's deployments, which one command has at a time. It records which jobs are to run, before it stops any. Whoever
+ * ends the operation, the command or after a kill the server, undoes a handover that has not reached its job, and starts those jobs again.
+ */
+public final class JobOperation implements AutoCloseable {
+    private static final int VERSION = 1;
+
+    /** Closing any channel of a file releases the process's lock on it, so only its holder opens one. */
+    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+    private final Path marks;
+
+    /** Null in a read-only folder, for which only manifests can be written. */
+    private final @Nullable FileChannel lock;
+
+    private final Deployments folder;
+    private final Consumer<String> notices;
+    private final Map<String, String> runs = new TreeMap<>();
+
+    /**
+     * The file {@code .millrace/deploy.json}.
+     *
+     * @param runs by {@link Progress#run}, the jobs that are to run afterwards, with the ids that they had at first
+     */
+    record Intent(int version, Map<String, String> runs) {}
+
+    private JobOperation(Path project, Path marks, @Nullable FileChannel lock, Consumer<String> notices) {
+        this.marks = marks;
+        this.lock = lock;
+        this.folder = new Deployments(project);
+        this.notices = notices;
+    }
+
+    /** Waits until no other operation is under way, and continues the intent of one that was interrupted. */
+    public static JobOperation begin(Path project, Consumer<String> notices) throws InterruptedException {
+        MoveProgress progress = new MoveProgress(notices);
+        while (true) {
+            JobOperation operation = tryBegin(project, notices);
+            if (operation != null) {
+                return operation;
+            }
+            progress.waitFor("another command that changes this project's jobs");
+        }
+    }
+
+    /** Null if another operation is under way. */
+    static @Nullable JobOperation tryBegin(Path project, Consumer<String> notices) {
+        try {
+            UnconfirmedRestore.requireConfirmed(project);
+            Path given = FolderClaim.marks(project);
+            if (!Files.isWritable(Files.isDirectory(given) ? given : project)) {
+                return new JobOperation(project, given, null, notices);
+            }
+            Path marks = Files.createDirectories(given).toRealPath();
+            FileChannel lock = tryLock(marks);
+            if (lock == null) {
+                return null;
+            }
+            JobOperation operation = new JobOperation(project, marks, lock, notices);
+            try {
+                operation.open();
+                return operation;
+            } catch (IOException | RuntimeException e) {
+                release(marks, lock);
+                throw e;
+            }
+        } catch (IOException e) {
+            throw failure(FolderClaim.marks(project), e);
+        }
+    }
+
+    private static @Nullable FileChannel tryLock(Path marks) throws IOException {
+        if (!HELD.add(marks)) {
+            return null;
+        }
+        FileChannel channel = null;
+        boolean isLocked = false;
+        try {
+            channel =
+                    FileChannel.open(marks.resolve("deploy.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            isLocked = channel.tryLock() != null;
+            return isLocked ? channel : null;
+        } finally {
+            if (!isLocked) {
+                release(marks, channel);
+            }
+        }
+    }
+
+    /** Whether an operation is under way, or was interrupted. */
+    static boolean isRecorded(Path project) {
+        return Files.exists(intentFile(FolderClaim.marks(project)));
+    }
+
+    private static Path intentFile(Path marks) {
+        return marks.resolve("deploy.json");
+    }
+
+    private void open() throws IOException {
+        if (Files.exists(intentFile(marks))) {
+            runs.putAll(Json.lenientReader()
+                    .readValue(intentFile(marks).toFile(), Intent.class)
+                    .runs());
+        }
+        for (Deployment job : folder.readable()) {
+            if (!job.isStopped()) {
+                runs.putIfAbsent(job.progress().run(), job.jobId());
+            }
+        }
+        write();
+        undoHandOvers();
+    }
+
+    /** Call it before the record of a job is saved that is to run. */
+    void keepRunning(Deployment job) {
+        runs.putIfAbsent(job.progress().run(), job.jobId());
+        write();
+    }
+
+    /** The user wants a job to stay stopped. */
+    void keepStopped(Deployment job) {
+        runs.remove(job.progress().run());
+        write();
+    }
+
+    private void write() {
+        try {
+            AtomicFile.write(intentFile(marks), Json.mapper().writeValueAsBytes(new Intent(VERSION, runs)));
+        } catch (IOException e) {
+            throw failure(marks, e);
+        }
+    }
+
+    /** No job has been submitted for these, so the state that they were to take over is still right. */
+    private void undoHandOvers() {
+        for (Deployment job : folder.readable()) {
+            if (job.awaitsFirstJob() && job.isOnSessionCluster()) {
+                folder.withdraw(job);
+                notices.accept("The move of " + job.name() + " to its cluster did not finish, and is undone.");
+            }
+        }
+    }
+
+    private void restartJobs() {
+        for (Deployment each : folder.readable()) {
+            String earlierJobId = runs.get(each.progress().run());
+            if (earlierJobId != null && !each.awaitsFirstJob() && each.operator() == null) {
+                ClusterPipeline job = new ClusterPipeline(folder, each);
+                try {
+                    if (job.isInterrupted(earlierJobId)) {
+                        var unused = new FlinkCluster(each.address()).describe(); // it stays stopped if this fails
+                        job.start();
+                        notices.accept(each.name() + " runs on its cluster again.");
+                    }
+                } catch (MillraceException e) {
+                    if (job.now().isStopped()) {
+                        throw new MillraceException(
+                                e.code(),
+                                each.name() + " was stopped for a change, and cannot be started again: "
+                                        + e.getMessage(),
+                                "A running 'millrace up' retries. See 'millrace status'.",
+                                e);
+                    }
+                    // Its status says what is wrong.
+                }
+            }
+        }
+    }
+
+    /** The intent stays if a job cannot be started, so that the next operation tries again. */
+    @Override
+    public void close() {
+        if (lock == null) {
+            return;
+        }
+        try {
+            undoHandOvers();
+            restartJobs();
+            Files.deleteIfExists(intentFile(marks));
+        } catch (IOException e) {
+            throw failure(marks, e);
+        } finally {
+            release(marks, lock);
+        }
+    }
+
+    private static void release(Path marks, @Nullable FileChannel channel) {
+        try {
+            if (channel != null) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            // The lock ends with the process.
+        } finally {
+            HELD.remove(marks);
+        }
+    }
+
+    private static MillraceException failure(Path marks, IOException cause) {
+        return new MillraceException(
+                ErrorCode.IO,
+                "The change of a job cannot be recorded in " + marks + ": " + cause,
+                "Run the command as a user who can write there.",
+                cause);
+    }
+}

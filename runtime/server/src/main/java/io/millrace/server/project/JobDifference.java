@@ -1,0 +1,98 @@
+package io.millrace.server.project;
+
+import io.millrace.app.pipeline.Addresses;
+import io.millrace.data.MillraceException;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.serve.pipeline.PipelineStatus;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How a pipeline of the project differs from the job of the native engine that has its file.
+ *
+ * @param reason a sentence
+ * @param makesRowsWrong whether the job misreads its input until it is deployed again
+ */
+public record JobDifference(String reason, boolean makesRowsWrong) {
+    public static final String HINT = "'millrace deploy' applies the change.";
+
+    /** By pipeline. It plans those that are deployed. */
+    public static Map<String, JobDifference> of(ProjectPlans plans, Addresses addresses) {
+        Map<String, RemotePipelines.Hosted> hosted = plans.hosted();
+        Map<String, JobDifference> found = new LinkedHashMap<>();
+        for (Pipeline pipeline :
+                hosted.isEmpty() ? List.<Pipeline>of() : plans.catalog().pipelines()) {
+            String file = ProjectFiles.pipelineName(pipeline.file().path());
+            RemotePipelines.Hosted deployed = hosted.get(pipeline.name());
+            if (deployed != null) {
+                compare(plans, addresses, pipeline.name(), deployed)
+                        .ifPresent(each -> found.put(pipeline.name(), each));
+            } else if (!pipeline.statements().isEmpty()
+                    && plans.isRemote(pipeline)
+                    && hosted.values().stream().anyMatch(each -> each.files().contains(file))) {
+                found.put(
+                        pipeline.name(),
+                        new JobDifference("It is new in a deployed file, and does not run yet.", false));
+            }
+        }
+        hosted.keySet().stream()
+                .filter(name -> plans.catalog().pipeline(name).isEmpty())
+                .forEach(name -> found.put(
+                        name, new JobDifference("It is no longer in the files, but its job still runs it.", false)));
+        return found;
+    }
+
+    private static Optional<JobDifference> compare(
+            ProjectPlans plans, Addresses addresses, String name, RemotePipelines.Hosted deployed) {
+        PlannedScript old = deployed.script();
+        PlannedScript wanted;
+        try {
+            wanted = plans.plan(name);
+        } catch (MillraceException e) {
+            return Optional.of(new JobDifference(
+                    "Its job runs earlier SQL, and the present SQL has an error: " + e.getMessage(), false));
+        }
+        if (wanted != null
+                && addresses
+                        .meaning(wanted.sql())
+                        .equals(addresses.meaning(deployed.addresses().meaning(old.sql())))
+                && old.changedFunctions(wanted).isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> retyped = old.sources().stream()
+                .filter(table -> wanted != null && plans.runtime().traits().copiesDatabase(table))
+                .flatMap(table -> wanted.sources().stream()
+                        .filter(now -> now.identifier().equals(table.identifier()))
+                        .flatMap(now -> retypedColumns(table, now)))
+                .toList();
+        return Optional.of(
+                retyped.isEmpty()
+                        ? new JobDifference("Its SQL has changed, and its job runs the earlier version.", false)
+                        : new JobDifference(
+                                "Its job reads " + String.join(", ", retyped) + " with a type that has since changed.",
+                                true));
+    }
+
+    private static Stream<String> retypedColumns(PlannedTable before, PlannedTable now) {
+        return before.columns().stream()
+                .filter(column -> now.columns().stream()
+                        .anyMatch(other -> other.name().equals(column.name())
+                                && !other.type().equals(column.type())))
+                .map(column -> before.name() + "." + column.name());
+    }
+
+    /** @param sinceMillis when the difference was found */
+    public PipelineStatus addTo(PipelineStatus status, long sinceMillis) {
+        PipelineStatus noted =
+                status.withNote((status.note() == null ? "" : status.note() + " ") + reason + " " + HINT);
+        return makesRowsWrong && status.sourceProblem() == null
+                ? noted.withSourceProblem(new PipelineStatus.Problem(reason, HINT, sinceMillis, null))
+                : noted;
+    }
+}
