@@ -2,6 +2,10 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.backbone.BrokerOptions;
+import io.millrace.backbone.EmbeddedBroker;
+import io.millrace.backbone.TopicSpec;
+import io.millrace.backbone.Topics;
 import io.millrace.base.FileTrees;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 class DeployedEditsTest {
     private static final List<String> PROJECT = List.of();
     private static final List<String> BOOKS = List.of("books");
+    private static final String SALES = """
+                CREATE TABLE sales (cents int) WITH (connector = 'kafka', topic = 'sales', properties.bootstrap.servers = '${BROKER}',
+                  scan.startup.mode = 'earliest-offset', format = 'json');""";
 
     @TempDir
     private Path state;
@@ -111,9 +118,7 @@ class DeployedEditsTest {
     @Test
     void aBackupHasTheStateOfTheJobAndItsCopyOwnsNoJob() throws Exception {
         Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\nallow-ddl: true\n");
-        CommandRun.file(folder, "sales.sql", """
-                CREATE TABLE sales (cents int) WITH (connector = 'kafka', topic = 'sales', properties.bootstrap.servers = '${BROKER}',
-                  scan.startup.mode = 'earliest-offset', format = 'json');""");
+        CommandRun.file(folder, "sales.sql", SALES);
         CommandRun.file(folder, "rates.sql", "CREATE TABLE rates (id int PRIMARY KEY, rate int);");
         String file = CommandRun.file(
                 folder,
@@ -152,6 +157,46 @@ class DeployedEditsTest {
                 sell(up, 4, "1204");
             }
             assertThat(flink.runningJobs()).hasSize(1);
+        }
+    }
+
+    @Test
+    void aNewMachineFindsTheJobAndCanTakeItBack() throws Exception {
+        List<Path> machines = List.of(folder, Files.createDirectory(other.resolve("second")));
+        for (Path machine : machines) {
+            Files.writeString(machine.resolve("millrace.yaml"), "dialect: postgres\n");
+            CommandRun.file(
+                    machine,
+                    "total.sql",
+                    SALES + "CREATE MATERIALIZED VIEW total AS SELECT sum(cents) AS cents FROM sales;");
+        }
+        try (FlinkProcesses flink = FlinkProcesses.start(state);
+                EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort())) {
+            String[] options = {
+                "--broker",
+                broker.bootstrapServers(),
+                "--state-store",
+                other.resolve("store").toString()
+            };
+            try (Topics topics = new Topics(broker.bootstrapServers(), RunningFolder.LIMIT)) {
+                topics.create(TopicSpec.of("sales"));
+            }
+            try (RunningFolder up = new RunningFolder(folder, 1, options)) {
+                sell(up, 1_000, "1000");
+                CommandRun.succeed("deploy", folder.toString(), "--to", flink.place());
+                sell(up, 200, "1200");
+                up.expire("sales");
+            }
+            try (RunningFolder up = new RunningFolder(machines.get(1), 1, options)) {
+                assertThat(up.text("/api/pipelines/total")).contains("Runs on the Flink cluster");
+                sell(up, 30, "1230");
+                CommandRun.succeed("deploy", machines.get(1).toString(), "--to", "here");
+                sell(up, 4, "1234");
+            }
+            try (RunningFolder up = new RunningFolder(folder, 1, options)) {
+                sell(up, 10_000, "11234");
+                assertThat(flink.runningJobs()).isEmpty();
+            }
         }
     }
 

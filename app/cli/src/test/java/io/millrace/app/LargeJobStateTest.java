@@ -3,6 +3,7 @@ package io.millrace.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.base.FileTrees;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import java.nio.charset.StandardCharsets;
@@ -68,6 +69,7 @@ class LargeJobStateTest {
 
             flink.replaceTaskManager();
             update(up, producer);
+            assertEditsLeaveTheStateOnTheCluster(file, up, producer);
             up.expire("ids");
             deploy(file, "--to", "here");
             update(up, producer);
@@ -79,6 +81,21 @@ class LargeJobStateTest {
             deploy(file, "--to", "here");
             update(up, producer);
         }
+    }
+
+    private void assertEditsLeaveTheStateOnTheCluster(String file, RunningFolder up, Producer<byte[], byte[]> producer)
+            throws Exception {
+        Path local = folder.resolve(".millrace/broker/pipelines/totals");
+        FileTrees.delete(local);
+        for (int factor : List.of(2, 3)) {
+            Files.writeString(
+                    Path.of(file),
+                    SQL + "CREATE MATERIALIZED VIEW scaled AS SELECT SUM(ids) * " + factor + " AS n FROM totals;");
+            deploy(file);
+            update(up, producer);
+            up.awaitRows("scaled", String.valueOf((long) KEYS * factor));
+        }
+        assertThat(local).doesNotExist();
     }
 
     private static void deploy(String file, String... options) {

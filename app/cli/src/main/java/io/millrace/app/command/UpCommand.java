@@ -348,7 +348,8 @@ final class UpCommand implements Callable<Integer> {
                     service.waitForApply();
                 }
                 service.allowDdlServers(ddlServers);
-                service.recoverWith(new CatalogSettings(store != null, page.ownUsers(folder), Set.copyOf(keptFiles)));
+                service.recoverWith(new CatalogSettings(
+                        store == null ? null : store.jars(), page.ownUsers(folder), Set.copyOf(keptFiles)));
                 service.protectWith(AccessControl.of(address, serving.acls()));
                 stage.start(START_LIMIT);
                 backups.start();

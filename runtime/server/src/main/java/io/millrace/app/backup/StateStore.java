@@ -9,6 +9,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StateMirror;
 import io.millrace.kafka.LeaderGate;
 import io.millrace.server.catalog.storage.CatalogKey;
+import io.millrace.server.catalog.storage.JobRecords;
 import io.millrace.server.project.Notices;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,6 +100,11 @@ public final class StateStore implements StateMirror, AutoCloseable {
                     null);
         }
         return root;
+    }
+
+    /** Where the jars of deployed jobs are kept. */
+    public JobRecords.Jars jars() {
+        return new StoredJars(root);
     }
 
     private PipelineMirror mirror(String pipeline) {

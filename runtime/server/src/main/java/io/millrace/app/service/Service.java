@@ -277,8 +277,8 @@ public final class Service implements PipelineControl, AutoCloseable {
 
         KafkaCatalogLog log = new KafkaCatalogLog(
                 project.bootstrapServers(), project.ownsLog(), states.root().resolveSibling(""));
-        FolderCopy.Shared shared = settings.isShared()
-                ? new FolderCopy.Shared(Protection.fileBeside(states.root()), settings.users())
+        FolderCopy.Shared shared = settings.jars() != null
+                ? new FolderCopy.Shared(Protection.fileBeside(states.root()), settings.users(), settings.jars())
                 : null;
         ProjectLoop control = new ProjectLoop(
                 factory, new FolderCopy(project.folder(), log.id(), shared), supervisors, elsewhere, notices);

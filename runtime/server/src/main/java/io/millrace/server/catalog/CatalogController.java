@@ -204,7 +204,7 @@ public final class CatalogController implements AutoCloseable {
 
     private List<CatalogRecord> changedDocuments(CatalogImage image) {
         List<CatalogRecord> records = new ArrayList<>();
-        files.documents().forEach((name, text) -> {
+        files.documents(image.documents().keySet()).forEach((name, text) -> {
             CatalogImage.Document recorded = image.documents().get(name);
             if (recorded == null || !recorded.text().equals(text)) {
                 records.add(new CatalogRecord.SetDocument(name, text));

@@ -1,6 +1,7 @@
 package io.millrace.server.catalog;
 
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One machine's copy of a project's files. Writes are durable; a null text stands for a missing file. Failures are {@code MillraceException}s. */
@@ -18,8 +19,8 @@ public interface WorkingCopy {
 
     void setRevision(long revision);
 
-    /** The server's own files that another machine would need, by name. */
-    Map<String, String> documents();
+    /** The server's own files that another machine would need, by name. One that is among the recorded ones can be empty, to delete it. */
+    Map<String, String> documents(Set<String> recorded);
 
     void restoreDocument(String name, String text);
 }

@@ -291,8 +291,10 @@ public final class ProjectLoop implements AutoCloseable {
     /** Returns whether all pipelines know the newest files and deployments. */
     private boolean look() {
         List<Runnable> acknowledgements = new ArrayList<>();
-        boolean knowsDeployments = steps.attempt(
-                "read the deployments to clusters", () -> acknowledgements.add(elsewhere.acknowledgement()));
+        boolean knowsDeployments = steps.attempt("record the deployments to clusters", () -> {
+            acknowledgements.add(elsewhere.acknowledgement());
+            controller.advance(); // no job may start that another machine would not know of
+        });
         List<CompletableFuture<Void>> requests = List.copyOf(fileRequests);
         boolean knowsFiles = steps.attempt(
                 "read the project's files", () -> enqueue(requests.isEmpty() ? files.look() : files.lookAtOnce()));

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.millrace.server.catalog.SimulatedWorld.Fault;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +80,7 @@ final class SimulatedMachine implements CatalogLog, WorkingCopy, CatalogControll
     }
 
     @Override
-    public Map<String, String> documents() {
+    public Map<String, String> documents(Set<String> recorded) {
         return world.fault == Fault.POLICIES_STAY_LOCAL ? Map.of() : new TreeMap<>(folder.policies);
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -36,7 +37,7 @@ public final class FolderCopy implements WorkingCopy {
      *
      * @param users null if they are kept outside the project
      */
-    public record Shared(Path policies, @Nullable AccessFolder users) {}
+    public record Shared(Path policies, @Nullable AccessFolder users, JobRecords.Jars jars) {}
 
     public FolderCopy(Path folder, String catalogId, @Nullable Shared shared) {
         this.folder = folder;
@@ -111,7 +112,7 @@ public final class FolderCopy implements WorkingCopy {
     }
 
     @Override
-    public Map<String, String> documents() {
+    public Map<String, String> documents(Set<String> recorded) {
         Map<String, String> texts = new TreeMap<>();
         if (shared == null) {
             return texts;
@@ -127,6 +128,11 @@ public final class FolderCopy implements WorkingCopy {
         } catch (IOException e) {
             throw failure(columns, e);
         }
+        try {
+            texts.putAll(new JobRecords(marks, shared.jars()).documents(recorded));
+        } catch (IOException e) {
+            throw failure(marks, e);
+        }
         files.forEach((name, file) -> Optional.ofNullable(textOf(file)).ifPresent(text -> texts.put(name, text)));
         return texts;
     }
@@ -139,6 +145,12 @@ public final class FolderCopy implements WorkingCopy {
             store(shared.policies(), text);
         } else if (name.startsWith(COLUMNS)) {
             store(marks.resolve(name), text);
+        } else if (JobRecords.isRecord(name)) {
+            try {
+                new JobRecords(marks, shared.jars()).restore(name, text);
+            } catch (IOException e) {
+                throw failure(marks.resolve(name), e);
+            }
         } else if (name.equals(USERS) && shared.users() != null) {
             try {
                 shared.users().restoreUsers(text, revision() == 0);
