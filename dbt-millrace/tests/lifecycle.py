@@ -140,6 +140,22 @@ class Basics(DbtCase):
 
 
 class Details(DbtCase):
+    def test_grants(self):
+        def readers():
+            return sql(
+                "select grantee from information_schema.table_privileges"
+                " where table_name = 'shared' and privilege_type = 'SELECT' and grantee <> 'millrace'"
+            )
+
+        write("seeds/shares.csv", "n\n1\n")
+        config = "{{ config(materialized='table', grants={'select': ['ann', '\"Bob\"']}) }}"
+        write("models/shared.sql", config + " select sum(n) from {{ ref('shares') }}")
+        self.assertNotIn("no effect", self.dbt("build -s +shared"))
+        self.assertEqual([("Bob",), ("ann",)], readers())
+        edit("models/shared.sql", "'\"Bob\"'", "'carl'")
+        self.dbt("run -s shared --full-refresh")
+        self.assertEqual([("ann",), ("carl",)], readers())
+
     def test_layers(self):
         write("seeds/parts.csv", "kind,n\na,1\na,2\n")
         write("models/counted.sql", "select kind, sum(n) as n from {{ ref('parts') }} group by kind")

@@ -9,7 +9,7 @@ scrape_configs:
   - job_name: millrace
     static_configs:
       - targets: ["localhost:8080"]
-    # Where Millrace asks for a login (docs/operations/security.md), it takes a token with the role 'read':
+    # Where Millrace asks for a login (docs/operations/security.md), it takes a token with the role 'monitor':
     # scheme: https
     # tls_config: { ca_file: /etc/prometheus/ca.pem }
     # authorization: { credentials_file: /etc/prometheus/millrace.token }

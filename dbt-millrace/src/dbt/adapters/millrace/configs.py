@@ -12,7 +12,6 @@ WITHOUT_EFFECT = {
     "merge_update_columns": MAINTAINED,
     "merge_exclude_columns": MAINTAINED,
     "unlogged": "every table is durable",
-    "grants": "use GRANT and REVOKE in a post_hook",
 }
 
 

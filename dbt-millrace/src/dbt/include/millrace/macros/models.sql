@@ -86,6 +86,8 @@
 {% endmacro %}
 
 {% macro millrace_finish(type) %}
+  {# A replaced model keeps its privileges, and a new one has the project's defaults, so there can always be some to revoke. #}
+  {% do apply_grants(this, config.get('grants'), should_revoke=true) %}
   {% do run_hooks(post_hooks) %}
   {% do run_hooks(post_hooks, inside_transaction=false) %}
   {{ return({'relations': [this.incorporate(type=type)]}) }}

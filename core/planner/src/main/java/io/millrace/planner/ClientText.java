@@ -3,6 +3,7 @@ package io.millrace.planner;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
+import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.SchemaParser;
 import io.millrace.planner.postgres.syntax.SchemaStatement;
@@ -57,6 +58,16 @@ public final class ClientText {
                     of(text, SqlDialect.POSTGRES).tokens.stream().map(Token::text));
         } catch (Refusal e) {
             return false; // it is in Flink's dialect
+        }
+    }
+
+    /** Whether it is a {@link PrivilegeStatement}, in either dialect. */
+    public static boolean isAboutPrivileges(String text) {
+        try {
+            return PrivilegeStatement.matches(
+                    of(text, SqlDialect.POSTGRES).tokens.stream().map(Token::text));
+        } catch (Refusal e) {
+            return false;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.access;
 
 import io.millrace.base.TlsContexts;
+import io.millrace.base.privileges.Privileges;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
@@ -27,6 +28,7 @@ public final class Access {
     private final LocalToken localToken = new LocalToken();
     private volatile boolean guardsBroker;
     private volatile Supplier<Set<String>> withheldTopics = Set::of;
+    private volatile Supplier<Privileges> privileges = () -> Privileges.OPEN;
 
     private Access(Path folder) throws IOException, GeneralSecurityException {
         this.folder = folder;
@@ -81,6 +83,15 @@ public final class Access {
 
     public Set<String> withheldTopics() {
         return withheldTopics.get();
+    }
+
+    /** Has the broker give topics the privileges of their relations. */
+    public void enforce(Supplier<Privileges> inForce) {
+        privileges = inForce;
+    }
+
+    public Privileges privileges() {
+        return privileges.get();
     }
 
     public LocalToken localToken() {

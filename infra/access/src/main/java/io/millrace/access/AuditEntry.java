@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param user a login, or for files and commands a user of the system; null where nobody has to log in
  * @param address the machine that a request came from; null for files and commands
- * @param via {@code http}, {@code sql}, {@code kafka}, {@code file} or {@code command}
+ * @param via {@code http}, {@code sql}, {@code kafka}, {@code file}, {@code command}, or {@code project} for what a change of privileges has amounted to
  * @param action in the words of that way in, such as {@code DELETE}
  * @param target what it was done to
  * @param allowed false if the login was refused, or the user's role did not suffice

@@ -7,15 +7,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What a user is for. Each role may do all that those before it may; {@link Rights} says what that is. */
+/** What a user is for. {@link Rights} says what each role may do. */
 public enum Role {
     READ,
     WRITE,
-    OPERATE;
+    OPERATE,
+    /** It knows of every table and pipeline, and reads no rows. */
+    MONITOR,
+    /** A reader that gets the topics of all served tables from the broker, whatever their privileges and policies. */
+    REPLICA;
 
     /** Whether somebody with this role may do what takes another one. */
     public boolean includes(Role needed) {
-        return compareTo(needed) >= 0;
+        return this == needed || this == OPERATE || needed == READ;
     }
 
     /** As people write it: {@code read}. */

@@ -7,9 +7,13 @@ import io.millrace.access.Audit;
 import io.millrace.access.AuditEntry;
 import io.millrace.access.Rights;
 import io.millrace.access.Role;
+import io.millrace.access.TopicPrivileges;
 import io.millrace.access.TopicRules;
 import io.millrace.access.User;
 import io.millrace.access.Users;
+import io.millrace.base.privileges.Permission;
+import io.millrace.base.privileges.Privileges;
+import io.millrace.kafka.InternalTopics;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +36,7 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets users do what their role is for, and of that what Kafka's own rules (ACLs) leave them. Kafka makes it by its name.
+ * Lets users do what their role is for, and of that what the project's privileges and Kafka's own rules (ACLs) leave them. Kafka makes it by its name.
  *
  * <p>Requests to change something reach the controller by way of the broker, so where one has come in says nothing there; its
  * principal does. Whoever has not logged in came by the loopback addresses, and no user can be called as Kafka calls those.
@@ -41,14 +45,19 @@ public final class RoleAuthorizer extends StandardAuthorizer {
     private static final Set<AclOperation> CHANGES =
             EnumSet.of(AclOperation.CREATE, AclOperation.DELETE, AclOperation.ALTER, AclOperation.ALTER_CONFIGS);
 
+    private static final Set<AclOperation> DESCRIBING =
+            EnumSet.of(AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS);
+
     private @Nullable Users users;
     private @Nullable RequestGate gate;
     private Supplier<Set<String>> withheld = Set::of;
+    private Supplier<Privileges> privileges = () -> Privileges.OPEN;
 
     @Override
     public void configure(Map<String, ?> settings) {
         users = OutsideSettings.access(settings).usersOfBroker();
         withheld = OutsideSettings.access(settings)::withheldTopics;
+        privileges = OutsideSettings.access(settings)::privileges;
         gate = RequestGate.of(settings);
         super.configure(settings);
     }
@@ -112,9 +121,48 @@ public final class RoleAuthorizer extends StandardAuthorizer {
                 action.operation(),
                 action.resourcePattern().resourceType(),
                 action.resourcePattern().name());
-        return role != null && role.includes(needed) && mayReadOriginals(request, action)
-                ? super.authorize(request, List.of(action)).get(0)
-                : DENIED;
+        if (role == null || !role.includes(needed)) {
+            return DENIED;
+        } else if (action.resourcePattern().resourceType() != ResourceType.TOPIC) {
+            return super.authorize(request, List.of(action)).get(0);
+        }
+        return mayUseTopic(request, role, action) ? ALLOWED : DENIED;
+    }
+
+    private boolean mayUseTopic(AuthorizableRequestContext request, Role role, Action action) {
+        String user = request.principal().getName();
+        String topic = action.resourcePattern().name();
+        AclOperation operation = action.operation();
+        Privileges project = privileges.get();
+        if (role == Role.REPLICA
+                && (topic.equals(InternalTopics.READ_REQUESTS)
+                        || TopicPrivileges.isForReplicas(project, withheld.get(), topic))) {
+            return permits(request, AclOperation.READ, topic, new Permission(Permission.Level.NAMED, false));
+        } else if ((role == Role.MONITOR && !DESCRIBING.contains(operation)) || !mayReadOriginals(request, action)) {
+            return false;
+        }
+        Permission permission = TopicPrivileges.of(project, user, operation, topic);
+        if (operation == AclOperation.READ && !permission.equals(Permission.DEFAULT)) {
+            return permits(request, operation, topic, permission);
+        } else if (permission.isHeld()
+                && super.authorize(request, List.of(action)).get(0) == ALLOWED) {
+            return true;
+        }
+        // A consumer describes a topic before it reads it.
+        return operation == AclOperation.DESCRIBE
+                && permits(
+                        request, AclOperation.READ, topic, TopicPrivileges.of(project, user, AclOperation.READ, topic));
+    }
+
+    private boolean permits(
+            AuthorizableRequestContext request, AclOperation operation, String topic, Permission permission) {
+        return new TopicRules(acls(AclBindingFilter.ANY))
+                .permits(
+                        request.principal().getName(),
+                        request.clientAddress().getHostAddress(),
+                        operation,
+                        topic,
+                        permission);
     }
 
     /** Some of Millrace's topics hold copies of other topics' events. */

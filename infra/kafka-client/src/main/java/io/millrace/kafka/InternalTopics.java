@@ -53,6 +53,9 @@ public final class InternalTopics {
     /** Followed by the id of a project: its catalog. Installations on external clusters have all rights to the shorter prefix already. */
     public static final String CATALOG_PREFIX = VERSION_PREFIX + "catalog-";
 
+    /** Compacted: the definitions and conditions that leaders publish for read replicas. */
+    public static final String IMAGES = VERSION_PREFIX + "images";
+
     /** Where read replicas ask their leader for a point. Its size is limited. */
     public static final String READ_REQUESTS = VERSION_PREFIX + "read-requests";
 

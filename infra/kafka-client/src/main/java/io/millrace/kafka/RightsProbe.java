@@ -2,7 +2,9 @@ package io.millrace.kafka;
 
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +14,7 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -53,17 +56,34 @@ public final class RightsProbe {
     }
 
     public Topic topic(String name) throws InterruptedException {
+        return topic(Objects.requireNonNull(
+                admin.describeTopics(List.of(name), new DescribeTopicsOptions().includeAuthorizedOperations(true))
+                        .topicNameValues()
+                        .get(name)));
+    }
+
+    private Topic topic(Future<TopicDescription> description) throws InterruptedException {
         try {
-            TopicDescription found = Objects.requireNonNull(topics.await(admin.describeTopics(
-                                    List.of(name), new DescribeTopicsOptions().includeAuthorizedOperations(true))
-                            .allTopicNames())
-                    .get(name));
-            return new Topic(true, true, found.authorizedOperations());
+            return new Topic(true, true, topics.await(description).authorizedOperations());
         } catch (UnknownTopicOrPartitionException e) {
             return new Topic(true, false, null);
         } catch (AuthorizationException e) {
             return new Topic(false, false, null);
         }
+    }
+
+    /** Those of some topics that the user is known not to be allowed to read. */
+    public Set<String> unreadable(Set<String> names) throws InterruptedException {
+        Set<String> refused = new HashSet<>();
+        for (Map.Entry<String, KafkaFuture<TopicDescription>> each : admin.describeTopics(
+                        names, new DescribeTopicsOptions().includeAuthorizedOperations(true))
+                .topicNameValues()
+                .entrySet()) {
+            if (!topic(each.getValue()).lacking(Set.of(AclOperation.READ)).isEmpty()) {
+                refused.add(each.getKey());
+            }
+        }
+        return refused;
     }
 
     public boolean mayCreate(String topic) throws InterruptedException {

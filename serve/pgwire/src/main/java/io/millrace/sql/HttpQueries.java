@@ -14,6 +14,7 @@ import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.Rows;
+import io.millrace.sql.table.ServerRoles;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -92,7 +93,12 @@ final class HttpQueries implements SqlQueries {
             settings = settings.with(SearchPath.SETTING, query.searchPath());
         }
         try (Session session = new Session(
-                tables, new TableRights(query::rights), database, settings, 0, new Cancellation(() -> {}))) {
+                tables,
+                new TableRights(query::rights, new ServerRoles(tables, null, null, "")),
+                database,
+                settings,
+                0,
+                new Cancellation(() -> {}))) {
             session.attach(
                     () -> {
                         throw new SqlFailure(SqlState.NOT_SUPPORTED, "other sessions are known only on the SQL port");

@@ -114,7 +114,8 @@ class DoorTest {
                         far,
                         "sslmode=verify-full&sslrootcert=" + users.trusted() + "&user=" + role.word() + "&password="
                                 + passwords.get(role))) {
-                    assertThat(Shop.error(db, "DELETE FROM t")).startsWith(role == Role.READ ? "42501" : "42P01");
+                    assertThat(Shop.error(db, "DELETE FROM t"))
+                            .startsWith(Set.of(Role.WRITE, Role.OPERATE).contains(role) ? "42P01" : "42501");
                     assertThat(Shop.error(db, "DROP MATERIALIZED VIEW v"))
                             .startsWith(role == Role.OPERATE ? "42P01" : "42501");
                 }

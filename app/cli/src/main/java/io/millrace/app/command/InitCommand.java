@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class InitCommand implements Callable<Integer> {
     private static final List<String> FILES =
-            List.of("sources.sql", "paid_orders.sql", "revenue.sql", "tests/revenue.sql");
+            List.of("sources.sql", "paid_orders.sql", "revenue.sql", "access.sql", "tests/revenue.sql");
 
     private static final String SETTINGS = "millrace.yaml";
     private static final String DATABASE = "database.sql";

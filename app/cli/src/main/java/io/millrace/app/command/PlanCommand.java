@@ -86,7 +86,7 @@ final class PlanCommand implements Callable<Integer> {
         } else if (actions.contains(ChangePlan.Action.DECIDE)) {
             return NEEDS_DECISION;
         }
-        return failsOnChange && !actions.isEmpty() ? HAS_CHANGES : 0;
+        return failsOnChange && !(actions.isEmpty() && plan.access().isEmpty()) ? HAS_CHANGES : 0;
     }
 
     private ChangePlan ask() throws IOException, InterruptedException {

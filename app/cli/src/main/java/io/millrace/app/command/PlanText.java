@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.serve.pipeline.ChangePlan;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +16,23 @@ final class PlanText {
     private PlanText() {}
 
     static String of(ChangePlan plan) {
-        if (plan.pipelines().isEmpty()) {
+        if (plan.pipelines().isEmpty() && plan.access().isEmpty()) {
             return "No changes.\n";
         }
-        return plan.pipelines().stream().map(PlanText::of).collect(Collectors.joining("\n"));
+        Stream<String> access = plan.access().isEmpty()
+                ? Stream.empty()
+                : Stream.of(plan.access().stream().map(PlanText::of).collect(Collectors.joining("", "Access:\n", "")));
+        return Stream.concat(plan.pipelines().stream().map(PlanText::of), access)
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String of(ChangePlan.Access change) {
+        return "  " + change.relation() + ": " + PrivilegeStatement.roleList(change.roles())
+                + (change.gains() ? " gain" : " lose") + (change.roles().size() == 1 ? "s " : " ")
+                + (change.policy() == null
+                        ? String.join(", ", change.privileges())
+                        : "rows by the policy " + change.policy())
+                + "\n";
     }
 
     private static String of(ChangePlan.Pipeline pipeline) {

@@ -7,6 +7,7 @@ import io.millrace.access.AuditSpool;
 import io.millrace.access.MachineNames;
 import io.millrace.access.Role;
 import io.millrace.access.User;
+import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.backbone.Outside;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class SecureCommand implements Callable<Integer> {
-    /** One for each role: enough to begin with, and all are to be seen in one place. */
+    /** Enough to begin with, and all are to be seen in one place. */
     private static final Map<String, Role> FIRST_USERS = new LinkedHashMap<>();
 
     static {
@@ -68,7 +69,10 @@ final class SecureCommand implements Callable<Integer> {
             description = "Add a user, or change the --role of an existing one.")
     private List<String> added = new ArrayList<>();
 
-    @Option(names = "--role", paramLabel = "ROLE", description = "The role: read, write or operate. Default: read.")
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            description = "The role: read, write, operate, monitor or replica. Default: read.")
     private @Nullable String role;
 
     @Option(
@@ -106,7 +110,20 @@ final class SecureCommand implements Callable<Integer> {
             String shown = project.toString().isEmpty() ? "" : " " + project;
             System.out.println("'millrace up" + shown + " --host 0.0.0.0" + secure + "' lets them connect.");
         }
+        tellWhatIsOpen();
         return 0;
+    }
+
+    private void tellWhatIsOpen() {
+        try (PipelineRuntime runtime = ProjectOptions.runtime()) {
+            OpenRelations.note(
+                            project,
+                            ProjectOptions.of(project).open(runtime).project().catalog())
+                    .ifPresent(note -> System.out.println("\n" + note));
+        } catch (MillraceException e) {
+            System.out.println(
+                    "\nIt is not known what users can read, because the project cannot be read: " + e.getMessage());
+        }
     }
 
     private void changeUsers(AccessFolder folder, Role wanted, boolean isNew) throws IOException {

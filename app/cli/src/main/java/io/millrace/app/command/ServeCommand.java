@@ -82,9 +82,13 @@ final class ServeCommand implements Callable<Integer> {
                 Serving serving = Serving.prepare(
                         ServeOptions.of(brokers).withAddress(address).withTableFolder(tableFolder()),
                         List::of,
-                        PipelineControl.ofReplica(() -> Optional.ofNullable(loaded.get())
-                                .map(Replica::problem)
-                                .orElse(null)));
+                        PipelineControl.ofReplica(
+                                () -> Optional.ofNullable(loaded.get())
+                                        .map(Replica::problem)
+                                        .orElse(null),
+                                () -> Optional.ofNullable(loaded.get())
+                                        .map(Replica::refusal)
+                                        .orElse(null)));
                 Replica replica = new Replica(brokers, serving.tables(), serving.followCatalog(), clientTypes.value)) {
             // Before the port opens: a reader must not be told that a table does not exist.
             replica.load();

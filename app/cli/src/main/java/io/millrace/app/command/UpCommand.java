@@ -288,6 +288,7 @@ final class UpCommand implements Callable<Integer> {
         AtomicReference<Supplier<RowPolicies>> policies = new AtomicReference<>(policiesAtStart(address, ready));
         if (address.access() != null) {
             address.access().withholdTopics(() -> policies.get().get().topics());
+            address.access().enforce(() -> policies.get().get().privileges());
         }
         try (KafkaLog kafka = openAsLeader(claim, leadership, ready, terminal);
                 Publisher publisher = new Publisher(
@@ -419,7 +420,8 @@ final class UpCommand implements Callable<Integer> {
                 new ProjectCatalog.Options(runFolders, file -> false));
         ProjectPolicies declared = new ProjectPolicies(folder, catalog, null);
         RowPolicies written = Protection.read(layout(log.existingData(folder)).protection())
-                .map(stored -> stored.inForce(declared, role -> true))
+                .map(stored ->
+                        stored.declarePrivileges(declared, relation -> "").inForce(declared, role -> true))
                 .orElseGet(declared::inForce);
         return () -> written;
     }

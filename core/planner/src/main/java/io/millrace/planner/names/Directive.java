@@ -2,6 +2,7 @@ package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
+import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.text.SqlStatement;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ public sealed interface Directive {
     record SetPath(SearchPath path) implements Directive {}
 
     record Policy(PolicyStatement statement) implements Directive {}
+
+    record Privileges(PrivilegeStatement statement) implements Directive {}
 
     /** {@code CREATE SERVER}: options that tables share by naming it. */
     record CreateServer(String name, Map<String, String> options) implements Directive {}

@@ -2,6 +2,7 @@ package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
+import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
@@ -30,13 +31,16 @@ final class DirectiveParser {
 
     @Nullable
     Directive parse() {
-        if (PolicyStatement.matches(tokens.stream().map(SqlToken::text))) {
-            try {
+        try {
+            if (PrivilegeStatement.matches(tokens.stream().map(SqlToken::text))) {
+                return new Directive.Privileges(PrivilegeStatement.parse(
+                        statement.source().text(), tokens.get(0).start()));
+            } else if (PolicyStatement.matches(tokens.stream().map(SqlToken::text))) {
                 return new Directive.Policy(PolicyStatement.parse(
                         statement.source().text(), tokens.get(0).start()));
-            } catch (Refusal e) {
-                throw SqlError.of(statement.source(), e);
             }
+        } catch (Refusal e) {
+            throw SqlError.of(statement.source(), e);
         }
         Directive directive = directive();
         if (directive != null && at < tokens.size()) {

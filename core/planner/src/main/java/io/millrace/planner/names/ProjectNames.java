@@ -2,6 +2,7 @@ package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
+import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
@@ -156,6 +157,13 @@ public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>>
         if (directive instanceof Directive.DropSchema) {
             throw SqlError.in(statement, first, "A schema cannot be dropped here", "Remove its CREATE SCHEMA.");
 
+        } else if (directive instanceof Directive.Privileges privileges
+                && privileges.statement() instanceof PrivilegeStatement.DropRole) {
+            throw SqlError.in(
+                    statement,
+                    first,
+                    "A role cannot be dropped here",
+                    "Remove its CREATE ROLE, and the statements that name it.");
         } else if (directive instanceof Directive.SetPath set
                 && set.path().existing(schemas).isEmpty()) {
             throw noSchema(statement, first, set.path().schemas().get(0));

@@ -17,7 +17,13 @@ public final class SessionNames {
     /** Runs a statement if it is a {@link Directive}; returns whether it is one. */
     public boolean run(SqlStatement statement) {
         Directive directive = Directive.of(statement).orElse(null);
-        if (directive instanceof Directive.ImportSchema || directive instanceof Directive.Policy) {
+        if (directive instanceof Directive.Privileges) {
+            throw SqlError.in(
+                    statement,
+                    statement.tokens().get(0),
+                    "Privileges cannot be changed here",
+                    "Write this statement into a file of the project, or send it to the SQL port.");
+        } else if (directive instanceof Directive.ImportSchema || directive instanceof Directive.Policy) {
             throw SqlError.in(
                     statement,
                     statement.tokens().get(0),

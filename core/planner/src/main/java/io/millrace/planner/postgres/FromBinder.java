@@ -187,7 +187,9 @@ final class FromBinder {
         Statement.CreateAs view =
                 binding.catalog.expandedView(Binding.flinkPath(path)).orElse(null);
         if (view != null) { // It has the time zone that it has in a pipeline.
-            Block query = new QueryBinder(binding.forView(ZoneId.systemDefault()), Scope.EMPTY).resolved(view.query());
+            Block query = binding.catalog.inView(
+                    Binding.flinkPath(path),
+                    () -> new QueryBinder(binding.forView(ZoneId.systemDefault()), Scope.EMPTY).resolved(view.query()));
             return query.withColumns(Field.renamed(query.columns(), view.columns(), at))
                     .nestedInOrder(context);
         }

@@ -260,13 +260,23 @@ public final class OfflineProject {
             policies = new ProjectPolicies(workspace.resolve(folder), catalog, null);
             // The users are the server's, so only a misspelling of the role of tokens is certain here.
             Stream.concat(
-                            policies.errors().stream(),
+                            Stream.concat(
+                                    policies.errors().stream(),
+                                    policies.privileges().missingObjects(true, name -> name).stream()),
                             policies
                                     .checkRoles(role -> NearestName.of(role, List.of(RowPolicy.TOKENS))
                                             .isEmpty())
                                     .stream())
                     .forEach(error -> diagnostics.add(Diagnostic.error(error)));
-            policies.warnings().stream()
+            Stream.concat(
+                            policies.warnings().stream(),
+                            policies
+                                    .privileges()
+                                    .warnings(
+                                            role -> NearestName.of(role, List.of(RowPolicy.TOKENS))
+                                                    .isEmpty(),
+                                            name -> name)
+                                    .stream())
                     .map(Diagnostic::error)
                     .forEach(each ->
                             diagnostics.add(new Diagnostic(each.position(), false, each.message(), each.hint())));

@@ -55,6 +55,7 @@ public final class ProjectPolicies {
             .toList();
 
     private final ProjectCatalog catalog;
+    private final ProjectPrivileges privileges;
     private final Map<String, String> topicsByTable = new HashMap<>();
     private final List<Declared> declared = new ArrayList<>();
     private final List<Declared> removals = new ArrayList<>();
@@ -78,6 +79,7 @@ public final class ProjectPolicies {
     /** @param previous null at the start */
     public ProjectPolicies(Path folder, ProjectCatalog catalog, @Nullable ProjectPolicies previous) {
         this.catalog = catalog;
+        this.privileges = new ProjectPrivileges(catalog, previous == null ? null : previous.privileges);
         for (Definitions.Definition table : catalog.definitions().relations()) {
             String name = table.place().name().text();
             if (table.isServed() || (table.isEditable() && table.isInUse())) {
@@ -193,6 +195,11 @@ public final class ProjectPolicies {
                         .orElse(name);
     }
 
+    /** The roles and privileges of the same files. */
+    public ProjectPrivileges privileges() {
+        return privileges;
+    }
+
     public boolean isServed(String table) {
         return topicsByTable.containsKey(table);
     }
@@ -224,7 +231,11 @@ public final class ProjectPolicies {
     List<RowPolicy> policiesOf(String table) {
         return isUnclear(table)
                 ? List.of()
-                : of(table).stream().flatMap(Declared::policy).toList();
+                : of(table).stream()
+                        .flatMap(Declared::policy)
+                        .map(policy -> policy.withRoles(
+                                policy.roles(), List.copyOf(privileges.roles().membersOf(policy.roles()))))
+                        .toList();
     }
 
     /** A digest of the SQL that computes a table, through all layers. */
@@ -245,14 +256,18 @@ public final class ProjectPolicies {
         return declared.stream()
                 .flatMap(
                         each -> Stream.ofNullable(each.parsed().policy())
-                                .flatMap(policy -> policy.unknownRoles(isUser).stream())
+                                .flatMap(policy ->
+                                        policy
+                                                .unknownRoles(isUser.or(
+                                                        privileges.roles().created()::contains))
+                                                .stream())
                                 .map(
                                         role -> each.error(
                                                 "Role '" + role + "' does not exist",
                                                 NearestName.hint(
                                                         role,
                                                         List.of(RowPolicy.TOKENS, RowPolicy.PUBLIC),
-                                                        "Add the user with 'millrace secure --add', or write 'authenticated' for all tokens."))))
+                                                        "Write CREATE ROLE, add the user with 'millrace secure --add', or write 'authenticated' for all tokens."))))
                 .toList();
     }
 
@@ -291,6 +306,6 @@ public final class ProjectPolicies {
 
     /** As the files alone have them; {@link Protection} adds what earlier files have declared. */
     public RowPolicies inForce() {
-        return Protection.accepting(this).inForce(this, role -> true);
+        return Protection.accepting(this).declarePrivileges(this, name -> "").inForce(this, role -> true);
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.app.rules;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.base.RowPolicy;
+import io.millrace.base.privileges.Roles;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.table.RowPolicies;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,20 +29,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row-level security that a project has accepted, which outlasts its files. A reader gets the rows that both the accepted and the declared
+ * The row-level security and the privileges that a project has accepted, which outlast its files. A reader gets the rows that both the accepted and the declared
  * policies give it. So a stricter rule applies at once, and a looser one when it is accepted: when the table has the rows of the SQL that
  * came with it. This is the content of {@link #FILE}.
  *
  * @param known the served tables of the last files without an error in their policies
  * @param tables by name, also those that have left the project, since their topics remain
  */
-public record Protection(int format, Set<String> known, Map<String, Table> tables) {
+public record Protection(int format, Set<String> known, Map<String, Table> tables, AcceptedPrivileges privileges) {
     /** Beside the folder with the state of the pipelines. */
     private static final String FILE = "policies.json";
 
-    private static final int FORMAT = 2;
+    private static final int FORMAT = 3;
 
-    public static final Protection NONE = new Protection(FORMAT, Set.of(), Map.of());
+    public static final Protection NONE = new Protection(FORMAT, Set.of(), Map.of(), AcceptedPrivileges.NONE);
 
     /**
      * @param definition the {@linkplain ProjectPolicies#definitionOf SQL} with which the policies were accepted; empty if that is not known
@@ -57,6 +59,7 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
     public Protection {
         known = Collections.unmodifiableSet(new TreeSet<>(known));
         tables = Collections.unmodifiableMap(new TreeMap<>(tables));
+        privileges = Objects.requireNonNullElse(privileges, AcceptedPrivileges.NONE); // the formats before 3 have none
     }
 
     /** Empty if there is no such file. */
@@ -89,7 +92,7 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
                 .filter(files::isServed)
                 .forEach(name -> tables.put(
                         name, new Table(files.topicOf(name), files.policiesOf(name), files.definitionOf(name))));
-        return new Protection(FORMAT, files.servedTables(), tables);
+        return new Protection(FORMAT, files.servedTables(), tables, AcceptedPrivileges.NONE);
     }
 
     /**
@@ -98,7 +101,8 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
      * @param running the definition whose rows a table has; empty if that is not known
      */
     public Protection declare(ProjectPolicies files, UnaryOperator<String> running) {
-        Protection next = new Protection(FORMAT, files.errors().isEmpty() ? files.servedTables() : known, tables);
+        Protection next =
+                new Protection(FORMAT, files.errors().isEmpty() ? files.servedTables() : known, tables, privileges);
         for (String name : files.secured()) {
             if (files.isServed(name) && !files.of(name).isEmpty() && !tables.containsKey(name)) {
                 next = next.with(
@@ -114,6 +118,15 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
             next = edited.contains(name) ? next : next.accept(name, files);
         }
         return next;
+    }
+
+    /** See {@link AcceptedPrivileges#declare}. */
+    public Protection declarePrivileges(ProjectPolicies files, UnaryOperator<String> running) {
+        return withPrivileges(accepted -> accepted.declare(files.privileges(), running));
+    }
+
+    public Protection withPrivileges(UnaryOperator<AcceptedPrivileges> change) {
+        return new Protection(FORMAT, known, tables, change.apply(privileges));
     }
 
     /** The tables whose SQL has changed since their policies were accepted. */
@@ -169,9 +182,10 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
     /** A table is about to get the rows of another one. */
     public Protection renamed(String from, String to, String topic) {
         Table table = tables.get(from);
+        Protection next = withPrivileges(accepted -> accepted.renamed(from, to));
         return table == null
-                ? this
-                : with(to, new Table(topic, table.policies(), "", table.earlier(), table.isRolledBack()));
+                ? next
+                : next.with(to, new Table(topic, table.policies(), "", table.earlier(), table.isRolledBack()));
     }
 
     /** A table is about to get the rows of its earlier SQL. */
@@ -204,10 +218,12 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
         } else {
             changed.put(name, table);
         }
-        return new Protection(FORMAT, known, changed);
+        return new Protection(FORMAT, known, changed, privileges);
     }
 
+    /** The privileges of these files must have been {@linkplain #declarePrivileges declared}. */
     public RowPolicies inForce(ProjectPolicies files, Predicate<String> isUser) {
+        Roles roles = files.privileges().roles();
         Map<String, List<RowPolicy>> byTable = new HashMap<>();
         Set<String> topics = new HashSet<>();
         Set<String> heldBack = new HashSet<>();
@@ -224,7 +240,7 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
             byTable.put(
                     name,
                     policies.stream()
-                            .map(policy -> withKnownRoles(policy, isUser))
+                            .map(policy -> withKnownRoles(policy, roles, isUser))
                             .toList());
             topics.add(table.topic());
             if (policies.size() > declared.size()) {
@@ -236,14 +252,24 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
             }
         });
         byTable.keySet().forEach(name -> topics.add(files.topicOf(name)));
-        return new RowPolicies(byTable, topics, problems, heldBack);
+        return new RowPolicies(
+                byTable,
+                topics,
+                problems,
+                heldBack,
+                new PrivilegesInForce(privileges, files.privileges()).privileges());
     }
 
-    /** A restriction for an unknown role may be meant for any reader. */
-    private static RowPolicy withKnownRoles(RowPolicy policy, Predicate<String> isUser) {
-        return policy.restrictive() && !policy.unknownRoles(isUser).isEmpty()
-                ? policy.withRoles(List.of(RowPolicy.PUBLIC), List.of())
-                : policy;
+    /** A restriction for an unknown role may be meant for any reader. One that has left the files also applies to the new members of its roles. */
+    private static RowPolicy withKnownRoles(RowPolicy policy, Roles roles, Predicate<String> isUser) {
+        if (!policy.restrictive()) {
+            return policy;
+        }
+        Set<String> members = roles.membersOf(policy.roles());
+        members.addAll(policy.members());
+        return policy.unknownRoles(isUser.or(roles.created()::contains)).isEmpty()
+                ? policy.withRoles(policy.roles(), List.copyOf(members))
+                : policy.withRoles(List.of(RowPolicy.PUBLIC), List.of());
     }
 
     private static String describeMissing(String table, RowPolicy policy, boolean isClosed) {

@@ -113,9 +113,7 @@ public final class Publisher implements AutoCloseable {
         } else {
             attempt(TableCatalog.TOPIC, () -> publishImage(project));
         }
-        attempt(
-                "the policies in " + TableCatalog.TOPIC,
-                () -> entries.protectInherited(policies.get().byTable()));
+        attempt("the policies in " + TableCatalog.TOPIC, () -> entries.protectInherited(policies.get()));
         Audit.summarizeRefusedLogins();
         attempt(
                 Audit.TOPIC,

@@ -49,6 +49,7 @@ import io.millrace.sql.exec.IndexTerms;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -204,6 +205,12 @@ public final class Service implements PipelineControl, AutoCloseable {
             @Override
             public DdlTransaction beginDdl() {
                 return requireStarted().ddl().begin(relations);
+            }
+
+            @Override
+            public boolean canChangeFiles() {
+                return Files.isWritable(
+                        requireStarted().factory().project().folder().toAbsolutePath());
             }
 
             @Override

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = Step.DeleteTopic.class, name = "delete-topic"),
     @JsonSubTypes.Type(value = Step.SetSequence.class, name = "set-sequence"),
     @JsonSubTypes.Type(value = Step.SetProtection.class, name = "set-protection"),
-    @JsonSubTypes.Type(value = Step.DropPolicy.class, name = "drop-policy")
+    @JsonSubTypes.Type(value = Step.DropPolicy.class, name = "drop-policy"),
+    @JsonSubTypes.Type(value = Step.DropPrivileges.class, name = "drop-privileges")
 })
 public sealed interface Step {
     /** Whether rows that are written to a table before this step would be lost. */
@@ -82,4 +83,7 @@ public sealed interface Step {
     record SetProtection(String table, Protection.@Nullable Table protection) implements Step {}
 
     record DropPolicy(String table, String policy) implements Step {}
+
+    /** Forgets the privileges on a relation that has been dropped. */
+    record DropPrivileges(String relation) implements Step {}
 }

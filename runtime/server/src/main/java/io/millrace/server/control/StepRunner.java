@@ -40,6 +40,9 @@ final class StepRunner implements CatalogController.Effects {
             factory.deleteTopic(delete.topic());
         } else if (step instanceof Step.SetSequence set) {
             factory.editable().sequences().move(set.name(), set.position());
+        } else if (step instanceof Step.DropPrivileges drop) {
+            followFiles();
+            factory.policies().changeDurably(now -> now.withPrivileges(accepted -> accepted.dropped(drop.relation())));
         } else if (step instanceof Step.SetProtection set) {
             followFiles();
             factory.policies().changeDurably(now -> now.with(set.table(), set.protection()));

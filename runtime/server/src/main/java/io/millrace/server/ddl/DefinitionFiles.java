@@ -70,6 +70,9 @@ final class DefinitionFiles {
             SqlDialect dialect = ClientText.isAboutIndex(written)
                     ? SqlDialect.POSTGRES
                     : SqlDialect.of(factory.project().variables());
+            if (ClientText.isAboutPrivileges(written)) {
+                return new PrivilegeDdl(factory, files, client).run(written);
+            }
             ClientText given = ClientText.of(written, dialect);
             if (given.isAboutPolicy()) {
                 return new PolicyDdl(factory, files, client).run(written);
@@ -516,11 +519,18 @@ final class DefinitionFiles {
             factory.policies()
                     .change(now -> now.renamed(nameOf(old), nameOf(renamed), ServedFormat.topic(nameOf(renamed))));
             client.copyRights(ServedFormat.topic(nameOf(old)), ServedFormat.topic(ddl.newName()));
+        } else if (ddl.kind() != ClientDdl.Kind.FUNCTION) {
+            factory.policies()
+                    .change(now -> now.withPrivileges(accepted -> accepted.renamed(nameOf(old), nameOf(renamed))));
         }
 
         written.addAll(new IndexDdl(factory, files, client).afterRename(next, nameOf(old), nameOf(renamed)));
         if (moves) {
             written.add(files.deleted(own.path()));
+        }
+        if (ddl.kind() != ClientDdl.Kind.FUNCTION) {
+            written.addAll(
+                    new PrivilegeFiles(factory, files, catalog.with(written)).renamed(nameOf(old), nameOf(renamed)));
         }
         files.write(
                 written,

@@ -126,7 +126,10 @@ final class Draft {
             all.add(new Step.WriteFiles(edits));
         }
         all.addAll(rows);
-        all.addAll(reusesName ? List.of() : deletions);
+        // Until the files had changed, they still had the revocations of the former relation.
+        all.addAll(deletions.stream()
+                .filter(step -> !reusesName || step instanceof Step.DropPrivileges)
+                .toList());
         all.addAll(steps);
         all.addAll(sequenceSteps(true));
         return all;

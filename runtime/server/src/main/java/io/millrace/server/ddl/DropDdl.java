@@ -45,7 +45,7 @@ final class DropDdl {
                 paths.addAll(sequences.ownedBy(DefinitionFiles.nameOf(definition)));
             }
         }
-        drop(dropped, paths);
+        drop(dropped, paths, "");
     }
 
     /**
@@ -67,11 +67,12 @@ final class DropDdl {
             }
         }
         paths.addAll(sequences.droppedWith(isMember, paths));
-        drop(members, paths);
+        drop(members, paths, schema);
         return members.stream().map(DefinitionFiles::nameOf).distinct().sorted().toList();
     }
 
-    private void drop(List<Definition> dropped, Set<String> paths) throws IOException {
+    /** @param schema that is dropped too; empty for none */
+    private void drop(List<Definition> dropped, Set<String> paths, String schema) throws IOException {
         Draft draft = files.draft();
         Set<String> relations = new HashSet<>();
         for (Definition definition : dropped) {
@@ -81,7 +82,9 @@ final class DropDdl {
                 relations.add(DefinitionFiles.nameOf(definition));
             }
         }
-        List<ProjectFile> changed = new ArrayList<>(indexes.withoutTables(catalog, relations));
+        List<ProjectFile> changed =
+                new ArrayList<>(new PrivilegeFiles(factory, files, catalog).without(relations, schema));
+        changed.addAll(indexes.withoutTables(catalog.with(changed), relations));
         paths.forEach(path -> changed.add(files.deleted(path)));
         files.write(changed, List.of());
         changed.stream()
@@ -95,7 +98,11 @@ final class DropDdl {
             Definition existing = DefinitionFiles.find(committed, ClientDdl.Kind.TABLE, name);
             if (existing != null
                     && draft.files.containsKey(committed.fileOf(existing).path())) {
-                draft.dropped.put(DefinitionFiles.nameOf(existing), deletionOf(committed, existing));
+                List<Step> steps = new ArrayList<>(deletionOf(committed, existing));
+                if (factory.policies().protection().privileges().relations().containsKey(name)) {
+                    steps.add(new Step.DropPrivileges(name));
+                }
+                draft.dropped.put(DefinitionFiles.nameOf(existing), steps);
             }
         }
     }

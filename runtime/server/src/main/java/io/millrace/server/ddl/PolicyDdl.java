@@ -92,7 +92,11 @@ final class PolicyDdl {
                     throw new SqlFailure(SqlState.MALFORMED_QUERY, reason);
                 });
         Stream.ofNullable(statement.policy())
-                .flatMap(policy -> policy.unknownRoles(enforcer.access().isUser()).stream())
+                .flatMap(policy -> policy
+                        .unknownRoles(enforcer.access()
+                                .isUser()
+                                .or(policies.privileges().roles().created()::contains))
+                        .stream())
                 .findFirst()
                 .ifPresent(role -> {
                     throw new SqlFailure(

@@ -96,10 +96,6 @@ final class SchemaDdl {
                 paths.add(file.path());
             }
         }
-        if (!schema.cascades()) {
-            files.delete(paths);
-            return new ProjectEdits.Defined(name, List.of());
-        }
         List<String> dropped = cascade.schema(name, paths);
         return new ProjectEdits.Defined(
                 name, dropped.isEmpty() ? List.of() : List.of("drop cascades to " + String.join(", ", dropped)));

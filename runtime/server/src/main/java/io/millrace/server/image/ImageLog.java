@@ -27,7 +27,7 @@ import org.apache.kafka.common.config.TopicConfig;
  */
 public final class ImageLog {
     /** Compacted, and written by leaders. A key is {@code PROJECT/PART}. */
-    public static final String IMAGES = InternalTopics.VERSION_PREFIX + "images";
+    public static final String IMAGES = InternalTopics.IMAGES;
 
     /** Written by replicas. The key is the {@link Heartbeat#process} that is to answer. */
     public static final String REQUESTS = InternalTopics.READ_REQUESTS;

@@ -1,5 +1,6 @@
 package io.millrace.server.image;
 
+import io.millrace.base.privileges.Privileges;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.server.catalog.CatalogImage;
@@ -24,6 +25,11 @@ public record ProjectImage(
         RowPolicies policies,
         Map<String, RemotePipelines.Hosted> deployments,
         @Nullable String problem) {
+    /** Those that are in force. */
+    public Privileges privileges() {
+        return policies.privileges();
+    }
+
     public ProjectImage withRevision(long other) {
         return new ProjectImage(other, definitions, recorded, policies, deployments, problem);
     }

@@ -1,6 +1,7 @@
 package io.millrace.server.image;
 
 import io.millrace.base.RowPolicy;
+import io.millrace.base.privileges.RelationPrivileges;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTable;
@@ -34,24 +35,36 @@ public record ReadImage(
             Object identity,
             TableDescriptor descriptor,
             List<ServedIndex> indexes,
-            @Nullable List<RowPolicy> policies) {
+            @Nullable List<RowPolicy> policies,
+            RelationPrivileges privileges) {
+        public Table(
+                Object identity,
+                TableDescriptor descriptor,
+                List<ServedIndex> indexes,
+                @Nullable List<RowPolicy> policies) {
+            this(identity, descriptor, indexes, policies, RelationPrivileges.OPEN);
+        }
+
         public static Table of(ServedTable table, RowPolicies policies) {
             return new Table(
                     table,
                     table.descriptor(),
                     table.indexes().created(),
-                    policies.byTable().get(table.descriptor().name()));
+                    policies.byTable().get(table.descriptor().name()),
+                    policies.privileges().of(table.descriptor().name()));
         }
 
-        private Table restrictedBy(@Nullable List<RowPolicy> uncommitted) {
-            return uncommitted == null || uncommitted.equals(policies)
-                    ? this
-                    : new Table(
-                            identity,
-                            descriptor,
-                            indexes,
-                            RowPolicy.intersection(
-                                    uncommitted, policies == null ? RowPolicy.unrestricted() : policies));
+        private Table restrictedBy(RowPolicies current) {
+            List<RowPolicy> uncommitted = current.byTable().get(descriptor.name());
+            return new Table(
+                    identity,
+                    descriptor,
+                    indexes,
+                    uncommitted == null || uncommitted.equals(policies)
+                            ? policies
+                            : RowPolicy.intersection(
+                                    uncommitted, policies == null ? RowPolicy.unrestricted() : policies),
+                    privileges.intersection(current.privileges().of(descriptor.name())));
         }
     }
 
@@ -60,11 +73,16 @@ public record ReadImage(
         statuses = Map.copyOf(statuses);
     }
 
-    /** This committed image while DDL is under way. A reader gets only the rows that both its policies and the current ones allow. */
+    /** This committed image while DDL is under way. A reader gets only the rows that both its policies and privileges and the current ones allow. */
     public ReadImage during(RowPolicies current, Map<String, TableStatus> newStatuses) {
         Map<String, Table> restricted = new HashMap<>(tables);
-        restricted.replaceAll(
-                (name, table) -> table.restrictedBy(current.byTable().get(name)));
-        return new ReadImage(revision, schema, restricted, newStatuses, null);
+        restricted.replaceAll((name, table) -> table.restrictedBy(current));
+        return new ReadImage(
+                revision,
+                schema.with(
+                        schema.privileges().restrictedBy(current.privileges().relations())),
+                restricted,
+                newStatuses,
+                null);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.server.image;
 
+import io.millrace.base.privileges.Privileges;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.PortableDefinitions;
 import io.millrace.planner.catalog.RelationInputs;
@@ -27,7 +28,8 @@ public record ReadSchema(
         ClientTypes clientTypes,
         Set<String> schemas,
         List<Relation> relations,
-        PortableDefinitions definitions) {
+        PortableDefinitions definitions,
+        Privileges privileges) {
     public static final ReadSchema EMPTY =
             new ReadSchema(SqlDialect.FLINK, false, ClientTypes.TEXT, Set.of(), List.of(), PortableDefinitions.NONE);
 
@@ -57,10 +59,25 @@ public record ReadSchema(
     /** @param type in Flink SQL */
     public record Column(String name, String type) {}
 
+    public ReadSchema(
+            SqlDialect dialect,
+            boolean strictDialect,
+            ClientTypes clientTypes,
+            Set<String> schemas,
+            List<Relation> relations,
+            PortableDefinitions definitions) {
+        this(dialect, strictDialect, clientTypes, schemas, relations, definitions, Privileges.OPEN);
+    }
+
     public ReadSchema {
         Objects.requireNonNull(definitions);
+        privileges = Objects.requireNonNullElse(privileges, Privileges.OPEN); // earlier releases have none
         schemas = Set.copyOf(schemas);
         relations = List.copyOf(relations);
+    }
+
+    public ReadSchema with(Privileges inForce) {
+        return new ReadSchema(dialect, strictDialect, clientTypes, schemas, relations, definitions, inForce);
     }
 
     /** One namespace for the projects that share a broker. A setting applies if all of them have it, and a view if no other relation has its name. */

@@ -1,11 +1,14 @@
 package io.millrace.server.image;
 
 import io.millrace.base.RowPolicy;
+import io.millrace.base.privileges.RelationPrivileges;
 import io.millrace.serve.log.TableCatalog;
+import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.TableDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,7 +22,7 @@ public final class TableEntries {
     private final Consumer<List<ProducerRecord<String, String>>> writer;
 
     private Map<String, ReadImage.Table> published = Map.of();
-    private Map<String, List<RowPolicy>> publishedPolicies = Map.of();
+    private RowPolicies publishedPolicies = RowPolicies.NONE;
     private @Nullable Set<String> lastRetained;
     private boolean mayHaveLeftovers = true;
 
@@ -44,23 +47,37 @@ public final class TableEntries {
         });
         tables.forEach((name, table) -> {
             if (!table.equals(published.get(name))) {
-                changes.add(TableCatalog.entry(table.descriptor(), table.policies(), table.indexes(), project));
+                changes.add(TableCatalog.entry(
+                        table.descriptor(), table.policies(), table.privileges(), table.indexes(), project));
             }
         });
         write(changes);
         published = tables;
     }
 
-    /** Gives policies to the tables that only an earlier process has published. Such a table never loses its policies, which would make it readable. */
-    public void protectInherited(Map<String, List<RowPolicy>> policies) {
+    /** Gives policies and privileges to the tables that only an earlier process has published. Such a table never loses them, which would make it readable. */
+    public void protectInherited(RowPolicies policies) {
         if (!policies.equals(publishedPolicies)) {
             write(inherited()
-                    .filter(entry -> policies.containsKey(entry.table().name()))
-                    .map(entry -> TableCatalog.entry(
-                            entry.table(), policies.get(entry.table().name()), List.of(), entry.project()))
+                    .flatMap(entry -> restricted(entry, policies).stream())
                     .toList());
             publishedPolicies = policies;
         }
+    }
+
+    private static Optional<ProducerRecord<String, String>> restricted(TableCatalog.Entry entry, RowPolicies inForce) {
+        String name = entry.table().name();
+        List<RowPolicy> policies = inForce.byTable().get(name);
+        RelationPrivileges privileges = entry.privileges()
+                .intersection(inForce.privileges().relations().getOrDefault(name, entry.privileges()));
+        return policies == null && privileges.equals(entry.privileges())
+                ? Optional.empty()
+                : Optional.of(TableCatalog.entry(
+                        entry.table(),
+                        policies == null ? entry.policies() : policies,
+                        privileges,
+                        List.of(),
+                        entry.project()));
     }
 
     /** Removes the tables that an earlier process of this project has published, except for those that are {@link ReadImage#retained}. */

@@ -177,7 +177,7 @@ public final class ChangePlanner {
                                 List.of()));
             }
         });
-        return new ChangePlan(List.copyOf(found.values()));
+        return new ChangePlan(List.copyOf(found.values()), AccessPlan.of(project, plans.catalog()));
     }
 
     /**

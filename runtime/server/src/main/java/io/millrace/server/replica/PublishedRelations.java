@@ -158,9 +158,11 @@ final class PublishedRelations implements ProjectRelations {
     public boolean mayRead(String name, UserRights rights) {
         return rights.isOperator()
                 || (known.schema().definitions().hasView(name)
-                        && inputsOf(List.of(name), false).stream()
-                                .flatMap(input -> served.find(input).stream())
-                                .allMatch(table -> rights.mayRead(table.descriptor())));
+                        && ProjectRelations.rightsBehind(name, known.inputs(), rights)
+                                .filter(wider -> inputsOf(List.of(name), false).stream()
+                                        .flatMap(input -> served.find(input).stream())
+                                        .allMatch(table -> wider.mayRead(table.descriptor())))
+                                .isPresent());
     }
 
     @Override

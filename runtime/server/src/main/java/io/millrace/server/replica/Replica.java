@@ -1,6 +1,7 @@
 package io.millrace.server.replica;
 
 import io.millrace.base.ProcessGauges;
+import io.millrace.base.privileges.Privileges;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.ReadDefinitions;
@@ -12,6 +13,7 @@ import io.millrace.server.image.ImageLog;
 import io.millrace.server.image.ReadSchema;
 import io.millrace.sql.policy.SqlPolicies;
 import io.millrace.sql.table.ProjectRelations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,10 @@ public final class Replica implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
     private static final long POLL_MILLIS = 50;
 
+    private static final Duration RIGHTS_INTERVAL = Duration.ofSeconds(3);
+
     private final ServedTables served;
+    private final RefusedTopics refusedTopics;
     private final TableCatalog catalog;
     private final ClientTypes ownTypes;
     private final Leaders leaders;
@@ -37,6 +42,7 @@ public final class Replica implements AutoCloseable {
     private final PublishedRelations relations;
     private final ProcessGauges.Registration gauges;
     private @Nullable List<ReadSchema> schemas;
+    private long rightsCheckedNanos = System.nanoTime();
 
     /** @param ownTypes {@code POSTGRES} overrides the setting of the leaders */
     public Replica(String bootstrapServers, ServedTables served, TableCatalog catalog, ClientTypes ownTypes) {
@@ -46,6 +52,8 @@ public final class Replica implements AutoCloseable {
         this.engine = new ViewEngine(bootstrapServers);
         this.relations = new PublishedRelations(served, engine);
         this.leaders = new Leaders(KafkaClients.of(bootstrapServers, "millrace-replica"));
+        this.refusedTopics = new RefusedTopics(KafkaClients.of(bootstrapServers, "millrace-replica"));
+        catalog.leaveOut(refusedTopics::among);
         this.gauges = ProcessGauges.register(this::gauges);
         served.setReadPoints(new ReplicaReads(served, leaders, catalog.projects()));
     }
@@ -70,6 +78,19 @@ public final class Replica implements AutoCloseable {
         List<ReadSchema> newest = projects().stream()
                 .flatMap(project -> Stream.ofNullable(leaders.of(project).schema()))
                 .toList();
+        if (System.nanoTime() - rightsCheckedNanos > RIGHTS_INTERVAL.toNanos()) {
+            catalog.checkRights();
+            rightsCheckedNanos = System.nanoTime();
+        }
+        if (!newest.equals(schemas) || newest.size() < projects().size()) {
+            catalog.enforce(
+                    newest.size() < projects().size()
+                            ? null
+                            : newest.stream()
+                                    .map(ReadSchema::privileges)
+                                    .reduce(Privileges::union)
+                                    .orElse(Privileges.OPEN));
+        }
         if (!newest.equals(schemas)) {
             try {
                 apply(ReadSchema.union(newest));
@@ -98,6 +119,14 @@ public final class Replica implements AutoCloseable {
     /** Those with a table here. The image of any other is a leftover. */
     private Set<String> projects() {
         return new TreeSet<>(catalog.projects().values());
+    }
+
+    /** Names the tables that its login may not read; null if there are none. Thread-safe. */
+    public @Nullable String refusal() {
+        return catalog.refused().isEmpty()
+                ? null
+                : "The login of this replica may not read " + String.join(", ", catalog.refused())
+                        + ", which it does not serve. Give it the role replica, or the right to read their topics.";
     }
 
     public ProjectRelations relations() {
@@ -143,6 +172,7 @@ public final class Replica implements AutoCloseable {
     @Override
     public void close() {
         gauges.close();
+        refusedTopics.close();
         leaders.close();
         engine.close();
     }

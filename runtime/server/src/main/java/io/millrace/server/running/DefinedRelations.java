@@ -4,6 +4,8 @@ import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.QueryScan;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.base.SearchPath;
+import io.millrace.base.privileges.Permission;
+import io.millrace.base.privileges.Privilege;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.json.CompiledPlanJson;
@@ -274,29 +276,43 @@ public final class DefinedRelations implements ProjectRelations {
     public boolean mayRead(String name, UserRights rights) {
         Known now = Objects.requireNonNull(known());
         try {
-            return rights.isOperator() || mayRead(now.factory(), plan(now, name), rights);
+            return rights.isOperator()
+                    || ProjectRelations.rightsBehind(name, now.inputs(), rights)
+                            .filter(wider -> mayRead(now.factory(), name, plan(now, name), wider))
+                            .isPresent();
         } catch (SqlFailure | MillraceException e) {
             return false;
         }
     }
 
     /**
-     * A user gets only what it could read from the project's broker itself. Anything else is read with the server's own access, so it is for
-     * operators: files, databases, other brokers, models, and what a hint may redirect.
+     * Without a grant, a user gets only what it could read from the project's broker itself. Anything else is read with the server's own access:
+     * files, databases, other brokers, models, and what a hint may redirect.
      */
-    private static boolean mayRead(ProjectPipelineFactory factory, PlannedScript query, UserRights rights) {
+    private static boolean mayRead(
+            ProjectPipelineFactory factory, String name, PlannedScript query, UserRights rights) {
         PipelineRuntime runtime = factory.plans().runtime();
         String broker = factory.project().bootstrapServers();
-        return Set.of(broker).containsAll(runtime.brokers(query))
-                && !query.sql().contains("/*+")
-                && CompiledPlanJson.parse(query.planJson()).resolvedModels().isEmpty()
+        return (rights.permission(name, Privilege.SELECT).isExplicit()
+                        || (Set.of(broker).containsAll(runtime.brokers(query))
+                                && !query.sql().contains("/*+")
+                                && CompiledPlanJson.parse(query.planJson())
+                                        .resolvedModels()
+                                        .isEmpty()))
                 && query.tables().stream()
                         .filter(table -> !table.isSink() && !table.options().isEmpty())
                         .allMatch(table -> table.isServed()
-                                ? rights.mayReadTableOf(ProjectGraph.topic(table))
-                                : runtime.traits().isInKafka(table)
-                                        && runtime.traits().sourceTopics(table, broker).stream()
-                                                .allMatch(rights::mayRead));
+                                ? rights.mayReadTableOf(ProjectGraph.topic(table), table.name())
+                                : mayReadSource(runtime.traits(), broker, table, rights));
+    }
+
+    private static boolean mayReadSource(TableTraits traits, String broker, PlannedTable source, UserRights rights) {
+        Permission project = rights.permission(source.name(), Privilege.SELECT);
+        return traits.isInKafka(source)
+                ? project.isHeld()
+                        && traits.sourceTopics(source, broker).stream()
+                                .allMatch(topic -> rights.mayReadSource(topic, project))
+                : project.isExplicit();
     }
 
     @Override

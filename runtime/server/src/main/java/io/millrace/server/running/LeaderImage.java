@@ -119,7 +119,7 @@ public final class LeaderImage implements ImageSource {
         boolean isSettled = hasStarted && factory.editable().problem() == null;
         return new ReadImage(
                 project.revision(),
-                known.schema(),
+                known.schema().with(policies.privileges()),
                 tables,
                 statuses(tables.keySet(), this::publishedPoint),
                 isSettled ? known.names() : null);

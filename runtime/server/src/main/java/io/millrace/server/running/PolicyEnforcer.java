@@ -1,8 +1,15 @@
 package io.millrace.server.running;
 
+import io.millrace.access.Audit;
+import io.millrace.access.AuditEntry;
+import io.millrace.app.rules.AcceptedPrivileges;
+import io.millrace.app.rules.PrivilegeChanges;
+import io.millrace.app.rules.PrivilegesInForce;
 import io.millrace.app.rules.ProjectPolicies;
+import io.millrace.app.rules.ProjectRelationFacts;
 import io.millrace.app.rules.Protection;
 import io.millrace.base.Threads;
+import io.millrace.base.privileges.Privileges;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.log.LogUnavailableException;
@@ -21,7 +28,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the {@link Protection} of a running project: stores it, gives it to the served tables, and has it follow edits. Thread-safe. */
@@ -47,6 +57,11 @@ public final class PolicyEnforcer {
 
     /** The tables whose new policies wait for their rows. */
     private List<String> edited = List.of();
+
+    private List<String> privilegeNotices = List.of();
+
+    /** The privileges whose differences from the stored ones are in the audit log. */
+    private AcceptedPrivileges audited = AcceptedPrivileges.NONE;
 
     PolicyEnforcer(Project project, ServedTables served, Notices notices) {
         this.project = project;
@@ -79,34 +94,59 @@ public final class PolicyEnforcer {
             protection = stored != null
                     ? stored
                     : project.states().pipelines().isEmpty() ? Protection.NONE : Protection.accepting(declared);
+            audited = protection.privileges();
         }
         files = declared;
         served.setPolicyEvaluator(new SqlPolicies(served, declared::definitions));
         declared.warnings().forEach(each -> notices.say(null, each.getMessage() + ". " + each.hint()));
-        change(now -> now.declare(
-                declared,
-                table -> (before != null && pipelines != null && pipelines.runTheirFiles(before.pipelinesBehind(table)))
-                        ? before.definitionOf(table)
-                        : declared.pipelinesBehind(table).isEmpty() ? declared.definitionOf(table) : ""));
+        change(now -> now.declarePrivileges(
+                        declared, relation -> runningDefinition(relation, before, declared, pipelines))
+                .declare(
+                        declared,
+                        table -> (before != null
+                                        && pipelines != null
+                                        && pipelines.runTheirFiles(before.pipelinesBehind(table)))
+                                ? before.definitionOf(table)
+                                : declared.pipelinesBehind(table).isEmpty() ? declared.definitionOf(table) : ""));
+    }
+
+    /** Empty if it is not known of which SQL a relation has the rows. */
+    private static String runningDefinition(
+            String relation,
+            @Nullable ProjectPolicies before,
+            ProjectPolicies declared,
+            @Nullable RunningSql pipelines) {
+        ProjectRelationFacts facts =
+                (before == null ? declared : before).privileges().relations();
+        Set<String> behind = facts.pipelinesBehind(relation);
+        return behind.isEmpty() || (before != null && pipelines != null && pipelines.runTheirFiles(behind))
+                ? facts.definitionOf(relation)
+                : "";
     }
 
     /** Takes effect even if it cannot be stored. The health check reports that, and {@link #confirm} tries again. */
     public synchronized void change(UnaryOperator<Protection> change) {
-        protection = change.apply(protection);
         ProjectPolicies declared = Objects.requireNonNull(files);
-        edited = List.copyOf(protection.edited(declared));
+        protection = change.apply(protection).declarePrivileges(declared, relation -> "");
+        edited = Stream.concat(
+                        protection.edited(declared).stream(),
+                        protection.privileges().edited(declared.privileges()).stream())
+                .distinct()
+                .toList();
         roles.clear();
-        RowPolicies policies = protection.inForce(declared, role -> roles.computeIfAbsent(role, access.isUser()::test));
+        Predicate<String> isUser = role -> roles.computeIfAbsent(role, access.isUser()::test);
+        RowPolicies policies = withPrivilegeProblems(protection.inForce(declared, isUser), declared, isUser);
         try {
             if (running != null && !protection.equals(stored)) {
                 protection.write(file);
                 stored = protection;
             }
         } catch (IOException e) {
-            policies = protection.tables().isEmpty()
+            policies = protection.tables().isEmpty() && policies.privileges().equals(Privileges.OPEN)
                     ? policies
                     : policies.withProblem(
-                            file + " cannot be written, so a restart would forget the last changes of policies");
+                            file
+                                    + " cannot be written, so a restart would forget the last changes of policies and privileges");
         }
         RowPolicies before = Objects.requireNonNullElse(enforced, RowPolicies.NONE);
         if (!policies.equals(enforced)) {
@@ -116,6 +156,35 @@ public final class PolicyEnforcer {
                     .filter(problem -> !before.problems().contains(problem))
                     .forEach(problem -> notices.say(null, problem + "."));
         }
+    }
+
+    /** Logs and audits what has changed. A server without logins and tokens enforces nothing, so it reports nothing. */
+    private RowPolicies withPrivilegeProblems(
+            RowPolicies policies, ProjectPolicies declared, Predicate<String> isUser) {
+        if (running != null) {
+            PrivilegeChanges.between(audited, protection.privileges())
+                    .forEach(each -> Audit.record(new AuditEntry(
+                            null,
+                            null,
+                            "project",
+                            each.isGain() ? "GRANT" : "REVOKE",
+                            each.relation(),
+                            true,
+                            each.describe())));
+            audited = protection.privileges();
+        }
+        if (access.equals(AccessControl.NONE)) {
+            return policies;
+        }
+        PrivilegesInForce inForce = new PrivilegesInForce(protection.privileges(), declared.privileges());
+        List<String> said = privilegeNotices;
+        privilegeNotices = inForce.notices(isUser);
+        privilegeNotices.stream().filter(each -> !said.contains(each)).forEach(each -> notices.say(null, each));
+        RowPolicies reported = policies;
+        for (String problem : inForce.problems()) {
+            reported = reported.withProblem(problem);
+        }
+        return reported;
     }
 
     /** The same, but fails unless it is stored. It also works before the files have been read. */
@@ -134,7 +203,7 @@ public final class PolicyEnforcer {
         }
     }
 
-    /** Accepts the policies of edited tables that have their new rows. Called regularly, when all pipelines know the newest files. */
+    /** Accepts the policies and privileges of edited relations that have their new rows. Called regularly, when all pipelines know the newest files. */
     public void confirm() {
         List<String> waiting = refresh();
         if (waiting.isEmpty()) {
@@ -145,25 +214,36 @@ public final class PolicyEnforcer {
         List<String> ready = waiting.stream()
                 .filter(table -> declared.errors().isEmpty()
                         && !declared.isUnclear(table)
-                        && pipelines.runTheirFiles(declared.pipelinesBehind(table)))
+                        && pipelines.runTheirFiles(
+                                declared.privileges().relations().pipelinesBehind(table)))
                 .toList();
         if (ready.isEmpty() || !isConfirming.compareAndSet(false, true)) {
             return;
         }
         Threads.startDaemon("row-policies", () -> {
             try {
-                for (String table : ready) {
-                    Set<String> behind = declared.pipelinesBehind(table);
-                    if (pipelines.awaitRows(behind)) {
-                        change(now -> declared.equals(files) && pipelines.runTheirFiles(behind)
-                                ? now.accept(table, declared)
-                                : now);
-                    }
-                }
+                ready.stream()
+                        .collect(Collectors.groupingBy(declared.privileges().relations()::pipelinesBehind))
+                        .forEach((behind, tables) -> {
+                            if (behind.isEmpty() || pipelines.awaitRows(behind)) {
+                                change(now -> declared.equals(files) && pipelines.runTheirFiles(behind)
+                                        ? accepted(now, tables, declared)
+                                        : now);
+                            }
+                        });
             } finally {
                 isConfirming.set(false);
             }
         });
+    }
+
+    private static Protection accepted(Protection now, List<String> tables, ProjectPolicies declared) {
+        Protection next =
+                now.withPrivileges(privileges -> privileges.accept(Set.copyOf(tables), declared.privileges()));
+        for (String table : tables) {
+            next = next.accept(table, declared);
+        }
+        return next;
     }
 
     /** Follows added and removed users, and retries a failed write. Returns {@link #edited}. */
@@ -192,6 +272,13 @@ public final class PolicyEnforcer {
 
     /** A pipeline is about to run its earlier SQL. */
     synchronized void rollBack(String pipeline) {
+        ProjectRelationFacts relations =
+                Objects.requireNonNull(files).privileges().relations();
+        for (String relation : protection.privileges().relations().keySet()) {
+            if (relations.pipelinesBehind(relation).contains(pipeline)) {
+                change(now -> now.withPrivileges(privileges -> privileges.rolledBack(relation)));
+            }
+        }
         for (String table : protection.tables().keySet()) {
             if (Objects.requireNonNull(files).pipelinesBehind(table).contains(pipeline)) {
                 change(now -> now.rolledBack(table));

@@ -63,6 +63,15 @@ class StoredCatalogTest {
     }
 
     @Test
+    void readsTheStepThatDropsPrivileges() {
+        CatalogImage image = CatalogEntry.replay(List.of(ENTRIES.get(0), """
+        {"format":1,"revision":8,"snapshot":null,"records":[{"type":"step-done"},
+         {"type":"add-steps","steps":[{"type":"drop-privileges","relation":"a"}]}]}""".getBytes(UTF_8)));
+
+        assertThat(image.pending()).containsExactly(new Step.DropPrivileges("a"));
+    }
+
+    @Test
     void readsIdentities() {
         CatalogImage image = CatalogEntry.replay(
                 Stream.of("""

@@ -3,6 +3,7 @@ package io.millrace.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.base.Json;
+import io.millrace.base.privileges.Privileges;
 import io.millrace.server.image.ImageLog;
 import io.millrace.server.image.ReadSchema;
 import io.millrace.server.image.TableCondition;
@@ -44,7 +45,20 @@ class StoredImageTest {
 
     @Test
     void theFormatIsStable() throws IOException {
-        assertStable(SCHEMA, ReadSchema.class);
+        assertThat(ImageLog.decode(stored(SCHEMA), ReadSchema.class))
+                .extracting(
+                        schema -> schema.relations().get(0).id(),
+                        schema -> schema.definitions().hasView("v"),
+                        ReadSchema::privileges)
+                .containsExactly("v", true, Privileges.OPEN);
+        assertStable("""
+        {"dialect":"POSTGRES","strictDialect":true,"clientTypes":"TEXT","schemas":["report"],
+         "relations":[{"name":"v","kind":"VIEW","query":"","columns":[{"name":"id","type":"INT"}],"inputs":["t"],"id":"w"}],
+         "definitions":{"types":{"e":["create type e as enum ( 'b' , 'a' )"]},"views":{"v":"create view v as select id from t"},
+                        "functions":{},"otherFunctions":["f"]},
+         "privileges":{"relations":{"v":{"granted":{"staff":"r"},"effective":{"*":"U","ann":"r"},"revoked":[]}},
+                       "schemas":{"public":{"*":"UC"}},"closedSchemas":["public"],"roles":{"created":["staff"],"members":{"staff":["ann"]}},
+                       "topics":{"pay":["s"]},"topicPatterns":{"pay.*":["s"]},"servedTopics":["own"]}}""", ReadSchema.class);
         assertStable(STATUSES, ImageLog.Statuses.class);
         assertStable(HEARTBEAT, ImageLog.Heartbeat.class);
         assertStable(

@@ -124,6 +124,7 @@ final class HealthRoutes {
         add(findings, "disk nearly full", full == null ? tables.problem() : full);
         add(findings, "log unavailable", logProblem.apply(HEALTH_GRACE));
         add(findings, "leader silent", project.leaderProblem());
+        add(findings, "tables refused", project.refusedTables());
         add(findings, "changes not applied", project.problem());
         policyProblems().forEach(problem -> add(findings, "policy not valid", problem));
         VerifyControl verified = verifications.get();

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables that a user may not read and the pipelines that write them, which are left out of what the user is shown about the project.
+ * The tables that a user has not been granted and the pipelines that write them, which are left out of what the user is shown about the project.
  * Where other things mention such a table, its name is masked.
  */
 final class HiddenNames {

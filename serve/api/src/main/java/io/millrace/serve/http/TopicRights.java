@@ -73,7 +73,7 @@ final class TopicRights {
                     403,
                     "not_allowed",
                     rights.user() + " may not " + operation.name().toLowerCase(Locale.ROOT) + " topic '" + topic + "'.",
-                    "This requires the role operate, or a Kafka ACL on the topic.");
+                    "This requires the role operate, a GRANT on the relations of the topic, or a Kafka ACL on it.");
         }
     }
 
@@ -96,13 +96,7 @@ final class TopicRights {
     }
 
     private static ApiException refusal(UserRights rights, TableDescriptor table) {
-        return refusal(
-                rights,
-                table.name(),
-                rights.hasPolicies(table)
-                        ? UserRights.hintForPolicies()
-                        : "An operator can allow it with GRANT SELECT, or with an ACL on the topic " + table.topic()
-                                + ".");
+        return refusal(rights, table.name(), rights.hintFor(table));
     }
 
     static ApiException refusal(UserRights rights, String table, String hint) {
@@ -115,7 +109,7 @@ final class TopicRights {
         }
         List<String> hidden = tables.all().stream()
                 .map(ServedTable::descriptor)
-                .filter(table -> !rights.mayRead(table))
+                .filter(table -> !rights.mayKnowOf(table))
                 .map(TableDescriptor::name)
                 .toList();
         return new HiddenNames(hidden, sampler.newest().pipelines());

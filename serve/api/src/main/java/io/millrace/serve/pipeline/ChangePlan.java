@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pipelines those that would change, each after those that it reads
  */
-public record ChangePlan(List<Pipeline> pipelines) {
+public record ChangePlan(List<Pipeline> pipelines, List<Access> access) {
+    public ChangePlan {
+        access = Objects.requireNonNullElse(access, List.of()); // a server of an earlier release tells none
+    }
+
+    /**
+     * Some users or roles gain or lose privileges.
+     *
+     * @param roles with their members, or {@code public} for everybody
+     * @param policy if it concerns only the rows of this one
+     */
+    public record Access(
+            String relation,
+            boolean gains,
+            List<String> roles,
+            List<String> privileges,
+            @Nullable String policy) {}
+
     /** What happens to a pipeline. */
     public enum Action {
         CREATE,

@@ -10,7 +10,8 @@ public interface PipelineControl {
     PipelineControl NONE = (name, action) -> null;
 
     /** For a replica, which has no pipelines; see {@link #leaderProblem}. */
-    static PipelineControl ofReplica(Supplier<@Nullable String> leaderProblem) {
+    static PipelineControl ofReplica(
+            Supplier<@Nullable String> leaderProblem, Supplier<@Nullable String> refusedTables) {
         return new PipelineControl() {
             @Override
             public @Nullable PipelineStatus apply(String name, Action action) {
@@ -20,6 +21,11 @@ public interface PipelineControl {
             @Override
             public @Nullable String leaderProblem() {
                 return leaderProblem.get();
+            }
+
+            @Override
+            public @Nullable String refusedTables() {
+                return refusedTables.get();
             }
         };
     }
@@ -59,6 +65,11 @@ public interface PipelineControl {
 
     /** On a replica: why it does not know whether its tables are current; null if it does. */
     default @Nullable String leaderProblem() {
+        return null;
+    }
+
+    /** Which tables a replica lacks because its login may not read them; null if there are none. */
+    default @Nullable String refusedTables() {
         return null;
     }
 

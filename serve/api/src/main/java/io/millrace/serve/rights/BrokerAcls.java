@@ -75,17 +75,35 @@ public final class BrokerAcls {
         if (access == null || user == null) {
             return UserRights.ALL;
         }
-        Role role = access.users().find(user).map(User::role).orElse(null);
+        return as(access, user, access.users().find(user).map(User::role).orElse(null), address);
+    }
+
+    /**
+     * The rights of a user or of a role of the project, on a server with or without logins.
+     *
+     * @param role null if the user has been removed
+     */
+    public UserRights as(@Nullable Access access, String user, @Nullable Role role, String address) {
         return role == Role.OPERATE
                 ? UserRights.ALL
                 : new UserRights(
                         PolicyReader.ofUser(user),
                         role,
                         address.replace("[", "").replace("]", ""),
-                        rules(),
-                        access.guardsBroker(),
+                        access == null ? new TopicRules(List.of()) : rules(),
+                        access == null || access.guardsBroker(),
                         tables.policies(),
                         tables.policyEvaluator());
+    }
+
+    /** Whether an ACL names just this user and this topic, as those of a {@code GRANT} of an earlier release do. */
+    public boolean names(String user, String topic) {
+        return rules().names(user, topic);
+    }
+
+    /** Whether ACLs keep some user from reading a topic. */
+    public boolean restricts(String topic) {
+        return !rules().permits(PUBLIC, "*", AclOperation.READ, topic);
     }
 
     private TopicRules rules() {

@@ -64,6 +64,25 @@ public record QueryContext(
                 relations);
     }
 
+    /** With the rights that the plain views of a plan give. Fails unless the session may read those. */
+    public QueryContext forViewsOf(ReadPlan plan) {
+        return plan.views().inputs().isEmpty()
+                ? this
+                : new QueryContext(
+                        tables,
+                        overlays,
+                        rights.through(plan.views()),
+                        isWritable,
+                        settings,
+                        zone,
+                        processId,
+                        cancellation,
+                        warn,
+                        transactionStart,
+                        transactionRows,
+                        relations);
+    }
+
     /**
      * For one run of a plan.
      *

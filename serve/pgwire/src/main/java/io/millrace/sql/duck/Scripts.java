@@ -24,6 +24,7 @@ final class Scripts {
     static final String ALL = Stream.of(
                     "catalog.sql",
                     "policies.sql",
+                    "privileges.sql",
                     "functions.sql",
                     "information.sql",
                     "limits.sql",
@@ -79,7 +80,9 @@ final class Scripts {
     }
 
     static boolean isCatalogFunction(String name) {
-        return !SessionValues.isKnown(name) && CATALOG_FUNCTIONS.contains("CREATE MACRO " + name + "(");
+        return !SessionValues.isKnown(name)
+                && (CATALOG_FUNCTIONS.contains("CREATE MACRO " + name + "(")
+                        || CATALOG_FUNCTIONS.contains("CREATE MACRO " + name + "\n"));
     }
 
     static boolean hasMacro(String name) {

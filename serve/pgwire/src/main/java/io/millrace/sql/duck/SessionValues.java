@@ -38,7 +38,7 @@ final class SessionValues {
             Map.of("current_timestamp", "TIMESTAMPTZ", "localtimestamp", "TIMESTAMP", "current_date", "DATE");
 
     private static final Pattern READING_VARIABLE = Pattern.compile(
-            "(?i)pg_settings|pg_stat_|_privilege|views|viewdef|relkind|regclass|current_schema|_is_visible|pg_polic|pg_class|pg_tables|pg_roles");
+            "(?i)pg_settings|pg_stat_|_privilege|views|viewdef|relkind|regclass|current_schema|_is_visible|pg_polic|pg_class|pg_tables|pg_roles|pg_user|pg_auth_members|pg_has_role|pg_namespace|_grants");
 
     /**
      * A comparison of {@code relkind} with the letter of materialized views. Other queries get them as tables, since many programs list nothing
@@ -69,23 +69,15 @@ final class SessionValues {
         Map<String, Object> tables = new LinkedHashMap<>();
         Map<String, String> queries = new HashMap<>();
         UserRights user = context.rights().now();
-        boolean asksForRights = sql.toLowerCase(Locale.ROOT).contains("_privilege");
+
         for (ProjectRelations.Relation relation : project.list()) {
             if (user.isOperator()) {
                 queries.put(relation.name(), relation.query());
             }
-            if (asksForRights && !relation.kind().isServed() && project.mayRead(relation.name(), user)) {
-                tables.put(relation.name(), Map.of("rights", List.of("select")));
-            }
         }
         context.tables().forEach((name, table) -> {
-            if (context.rights().mayRead(table.descriptor())) {
-                List<String> rights = context.isWritable().test(name)
-                        ? List.of("select", "insert", "update", "delete")
-                        : List.of("select");
-                tables.put(name, Map.of("rows", table.size(), "rights", rights));
-            } else if (user.policiesOf(table.descriptor()) != null) {
-                tables.put(name, Map.of("rights", List.of("select")));
+            if (user.mayRead(table.descriptor())) {
+                tables.put(name, Map.of("rows", table.size()));
             }
         });
         return JsonValues.write(Map.of(
@@ -93,6 +85,8 @@ final class SessionValues {
                         context.settings(),
                         "tables",
                         tables,
+                        "privileges",
+                        new CatalogPrivileges(context, policies.privileges()).variable(sql),
                         "rowSecurity",
                         CatalogPolicies.of(policies, context.tables().values(), user),
                         "queries",
@@ -103,6 +97,12 @@ final class SessionValues {
                         "asksForViews",
                         ASKING_FOR_VIEWS.matcher(sql).find()))
                 .toString();
+    }
+
+    /** The role of {@code SET ROLE}, or else the login. */
+    static String currentUser(QueryContext context) {
+        String role = context.settings().getOrDefault("role", "none");
+        return role.equals("none") ? context.settings().getOrDefault("session_authorization", "") : role;
     }
 
     /** Whether the query computes an average anywhere. */
@@ -120,7 +120,8 @@ final class SessionValues {
     String ofWord(Token word) {
         // Tables of events often have a column "user", and that is what people mean then.
         if (word.isOneOf(USERS) || (word.is("user") && named.isEmpty())) {
-            return text(context.settings().get("session_authorization"));
+            return text(
+                    word.is("session_user") ? context.settings().get("session_authorization") : currentUser(context));
         }
         if (word.is("current_schema")) {
             return "(current_schemas(false)[1])";
@@ -193,7 +194,8 @@ final class SessionValues {
                                 .orElse(null);
                     case "current_catalog", "current_database" -> "millrace";
                     case "version" -> "PostgreSQL " + context.settings().get("server_version") + " (Millrace)";
-                    default -> context.settings().get("session_authorization");
+                    case "session_user" -> context.settings().get("session_authorization");
+                    default -> currentUser(context);
                 };
         return value == null ? null : value.toString();
     }

@@ -16,14 +16,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param user with the role that it has now; null if the client was not asked to log in
  * @param access null if the server has no users
- * @param acls where the rights of tables are kept; null if they have none
+ * @param acls those of the broker; null if it has none
+ * @param limit what {@code SET ROLE} has left the client
  */
 public record Editor(
         ProjectEdits project,
         Supplier<@Nullable User> user,
         String address,
         @Nullable Access access,
-        @Nullable BrokerAcls acls) {
+        @Nullable BrokerAcls acls,
+        Supplier<Role> limit) {
+    public Editor(
+            ProjectEdits project,
+            Supplier<@Nullable User> user,
+            String address,
+            @Nullable Access access,
+            @Nullable BrokerAcls acls) {
+        this(project, user, address, access, acls, () -> Role.OPERATE);
+    }
+
+    public Editor limitedTo(Supplier<Role> role) {
+        return new Editor(project, user, address, access, acls, role);
+    }
+
     /** Fails unless the client has a role, or needs no login. */
     public void require(Role role, String action, String target) {
         User known = user.get();
@@ -34,13 +49,19 @@ public record Editor(
                     action + " needs the role " + role.word() + ", and " + known.name() + " has the role "
                             + known.role().word(),
                     "'millrace secure' changes roles.");
+        } else if (!limit.get().includes(role)) {
+            throw new SqlFailure(
+                    SqlState.NOT_ALLOWED,
+                    action + " needs the role " + role.word() + ", which the session has given up with SET ROLE",
+                    "Send RESET ROLE.");
         }
     }
 
     /** Whether the client has the role to write tables. */
     public boolean mayWrite() {
         User known = user.get();
-        return known == null || known.role().includes(Role.WRITE);
+        return (known == null || known.role().includes(Role.WRITE))
+                && limit.get().includes(Role.WRITE);
     }
 
     public boolean isEditable(String table) {

@@ -345,8 +345,8 @@ public final class PendingWrites {
     }
 
     /** Has the commit record a statement in the audit log. */
-    public void auditDdl(String tag, String target) {
-        ddlAudits.add(editor.entry(tag, target, null));
+    public void auditDdl(String tag, String target, @Nullable String detail) {
+        ddlAudits.add(editor.entry(tag, target, detail));
         undo.add(() -> ddlAudits.remove(ddlAudits.size() - 1));
     }
 

@@ -45,6 +45,11 @@ public interface ProjectEdits {
         return false;
     }
 
+    /** Whether DDL can write to the project's folder. */
+    default boolean canChangeFiles() {
+        return false;
+    }
+
     /** Whether clients that have not logged in may call {@link DdlTransaction#define}. */
     boolean allowsAnonymousDdl();
 

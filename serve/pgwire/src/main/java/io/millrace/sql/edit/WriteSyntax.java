@@ -1,5 +1,6 @@
 package io.millrace.sql.edit;
 
+import io.millrace.base.privileges.Privilege;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
@@ -161,6 +162,12 @@ public final class WriteSyntax {
                         token.offset());
             }
         }
+    }
+
+    /** Those that it needs on its table, besides {@code SELECT}. */
+    public Privilege[] privileges() {
+        Privilege own = Privilege.valueOf(verb());
+        return onConflict == OnConflict.UPDATE ? new Privilege[] {own, Privilege.UPDATE} : new Privilege[] {own};
     }
 
     public String verb() {

@@ -16,6 +16,7 @@ import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.value.Type;
+import io.millrace.serve.rights.ViewReads;
 import io.millrace.serve.store.Attribute;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
@@ -44,6 +45,7 @@ public final class ReadPlan {
     private final LogicalNode rows;
     private final Map<String, TableDescriptor> read;
     private final ReadTables served;
+    private final ViewReads views;
     private final Optional<ProjectRelations.Computed> computed;
     private final boolean isReusable;
     private final @Nullable DirectPlan direct;
@@ -75,6 +77,7 @@ public final class ReadPlan {
         }
         this.arguments = arguments;
         this.computed = catalog.computed();
+        this.views = catalog.views();
         this.isReusable = !catalog.hasGivenClock() && readsOnlyServed();
     }
 
@@ -113,6 +116,10 @@ public final class ReadPlan {
 
     public Stream<TableDescriptor> servedTables() {
         return served.byName().values().stream().map(ReadTables.Served::descriptor);
+    }
+
+    public ViewReads views() {
+        return views;
     }
 
     public boolean readsOnlyServed() {

@@ -17,6 +17,7 @@ import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
+import io.millrace.serve.rights.ViewReads;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.ProjectRelations;
@@ -24,12 +25,15 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.catalog.ObjectIdentifier;
@@ -49,11 +53,15 @@ public final class ReadCatalog implements Catalog {
     private final NamedQueries namedQueries = NamedQueries.withoutCopies(context);
     private final Map<String, Optional<InlineFunction>> functions = new HashMap<>();
     private final Map<String, TableDescriptor> read = new LinkedHashMap<>();
+    private final ViewReads views = new ViewReads(new HashSet<>(), new HashMap<>());
     private final ReadDefinitions definitions;
     private final Function<String, Optional<TableDescriptor>> tables;
     private final SearchPath path;
     private final ZonedDateTime now;
     private ProjectRelations.@Nullable Computed computed;
+    /** The relations that the query or view which is being bound names. */
+    private Set<String> named = views.named();
+
     private boolean hasGivenClock;
     private boolean isPolicy;
     private boolean readsUnknownKeysAsText;
@@ -73,6 +81,10 @@ public final class ReadCatalog implements Catalog {
     /** By name, the tables, views and sources that have been asked for. */
     public Map<String, TableDescriptor> read() {
         return read;
+    }
+
+    public ViewReads views() {
+        return views;
     }
 
     /** Lets the query read a result of the engine. */
@@ -159,6 +171,21 @@ public final class ReadCatalog implements Catalog {
         return definitions.view(String.join(".", name));
     }
 
+    /** Functions are bound again, so that the tables which they read count for each caller. */
+    @Override
+    public <T> T inView(List<String> name, Supplier<T> bind) {
+        Set<String> outer = named;
+        outer.add(String.join(".", name));
+        named = views.inputs().computeIfAbsent(String.join(".", name), first -> new HashSet<>());
+        functions.clear();
+        try {
+            return bind.get();
+        } finally {
+            named = outer;
+            functions.clear();
+        }
+    }
+
     @Override
     public Optional<InlineFunction> inlineFunction(String name) {
         // Not with computeIfAbsent, because one function can call another.
@@ -193,6 +220,7 @@ public final class ReadCatalog implements Catalog {
         String name = String.join(".", written);
         return Optional.ofNullable(read.get(name)).or(() -> tables.apply(name)).map(table -> {
             read.put(name, table);
+            named.add(table.name());
             List<TableColumn> columns = name.equals(table.name()) ? table.columns() : table.storedColumns();
             // Any cell can be NULL: other programs can write a table's topic.
             RowType type =

@@ -158,7 +158,12 @@ final class Commands {
                                 + tokens.until(Set.of()).stream()
                                         .map(token -> token.is(",") ? ", " : token.text())
                                         .collect(Collectors.joining());
-        return () -> transaction.set(name, value, isLocal);
+        return () -> {
+            if (name.equals(Settings.ROLE) && value != null && !value.equalsIgnoreCase(Settings.NO_ROLE)) {
+                session.requireRole(value);
+            }
+            transaction.set(name, value, isLocal);
+        };
     }
 
     /** Drivers also send a whole list as one string. */
@@ -181,13 +186,20 @@ final class Commands {
         } else if (tokens.take("schema")) {
             return "search_path";
         }
-        String name = tokens.take("names") ? "client_encoding" : tokens.name();
-        return tokens.take(".") ? name + "." + tokens.name() : name;
+        StringJoiner name = new StringJoiner(".").add(tokens.take("names") ? "client_encoding" : tokens.name());
+        while (tokens.take(".")) {
+            name.add(tokens.name());
+        }
+        return name.toString();
     }
 
     private Prepared reset() {
         if (tokens.take("all")) {
-            return Prepared.doing("RESET", transaction::resetAll);
+            return Prepared.doing("RESET", () -> {
+                String role = session.settings().get(Settings.ROLE); // as in PostgreSQL, it stays
+                transaction.resetAll();
+                transaction.set(Settings.ROLE, role, false);
+            });
         }
         String name = setting();
         return Prepared.doing("RESET", () -> transaction.set(name, null, false));

@@ -1,5 +1,6 @@
 package io.millrace.sql.session;
 
+import io.millrace.base.privileges.Privilege;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.copy.CopyOptions;
@@ -60,7 +61,7 @@ public final class CopyIn implements Prepared {
     /** Only checks that the client may write; {@link #load} does that. */
     @Override
     public Rows run(List<@Nullable Object> arguments) {
-        writes.table(VERB, name);
+        writes.table(VERB, name, Privilege.INSERT);
         session.requireWritable(VERB);
         return Rows.done(VERB);
     }
@@ -71,7 +72,7 @@ public final class CopyIn implements Prepared {
      * @param request asks the client for data with so many columns
      */
     public String load(IntFunction<InputStream> request) throws IOException {
-        ProjectEdits.EditableTable table = writes.table(VERB, name);
+        ProjectEdits.EditableTable table = writes.table(VERB, name, Privilege.INSERT);
         TableRules rules = writes.begin(VERB, table);
         TableDescriptor descriptor = rules.descriptor();
         RowExpression isWanted = new Operands(
@@ -107,7 +108,7 @@ public final class CopyIn implements Prepared {
                 changes.insert(row, session.functions());
             }
         });
-        PendingWrites.requireSame(rules, writes.begin(VERB, writes.table(VERB, name)));
+        PendingWrites.requireSame(rules, writes.begin(VERB, writes.table(VERB, name, Privilege.INSERT)));
         TableView read;
         do {
             read = writes.view(rules, writes.read(table));

@@ -1,5 +1,6 @@
 package io.millrace.sql.session;
 
+import io.millrace.base.privileges.Privilege;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.TableView;
@@ -148,7 +149,8 @@ final class LockingQuery implements Prepared {
                 String alias =
                         from.take("as") || (from.peek().isName() && !from.peek().isOneOf(JOINS)) ? from.name() : name;
                 if (only.isEmpty() || only.contains(alias)) {
-                    tables.add(new Locked(alias, writes.table(VERB, name).descriptor()));
+                    tables.add(new Locked(
+                            alias, writes.table(VERB, name, Privilege.UPDATE).descriptor()));
                 }
             } else if (only.isEmpty()) {
                 throw unsupported("for a subquery or function in FROM");
@@ -195,7 +197,7 @@ final class LockingQuery implements Prepared {
     /** Null if a row has changed before it was locked. */
     private @Nullable List<@Nullable Object[]> tryToLock(List<@Nullable Object> arguments, int width) {
         List<ProjectEdits.EditableTable> editable = tables.stream()
-                .map(table -> writes.table(VERB, table.descriptor.name()))
+                .map(table -> writes.table(VERB, table.descriptor.name(), Privilege.UPDATE))
                 .toList();
         editable.forEach(table -> writes.pending()
                 .enter(

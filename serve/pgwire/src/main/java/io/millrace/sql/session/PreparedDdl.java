@@ -43,7 +43,9 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
             "event trigger",
             "procedure",
             "rule",
-            "policy");
+            "policy",
+            "role",
+            "default privileges");
 
     private final Session session;
 
@@ -75,7 +77,7 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
 
     private static @Nullable String kind(List<Token> statement) {
         Tokens tokens = new Tokens(statement);
-        if (tokens.takeAny("comment", "do")) {
+        if (tokens.takeAny("comment", "do", "grant", "revoke")) {
             return "";
         } else if (!tokens.takeAny("create", "drop", "alter")) {
             return null;
@@ -91,6 +93,15 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
     @Override
     public Rows run(List<@Nullable Object> arguments) {
         editor.requireDdl(tag);
+        return define(null);
+    }
+
+    String tag() {
+        return tag;
+    }
+
+    /** @param detail for the audit log */
+    Rows define(@Nullable String detail) {
         session.requireWritable(tag);
         if (renames) {
             session.requireAutocommit(tag + " ... RENAME TO");
@@ -106,7 +117,7 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
                     : new SqlFailure(e.state(), String.valueOf(e.getMessage()), e.hint(), verb.offset() + e.offset());
         }
         defined.warnings().forEach(session::warn);
-        writes.pending().auditDdl(tag, defined.name());
+        writes.pending().auditDdl(tag, defined.name(), detail);
         if (renames) {
             writes.commit();
         }

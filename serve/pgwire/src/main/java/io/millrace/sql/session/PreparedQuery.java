@@ -318,11 +318,11 @@ final class PreparedQuery implements Prepared {
                                 choice.plan().direct() == null ? choice.plan() : planner.custom(texts),
                                 environment(choice, context),
                                 columns,
-                                context);
+                                context.forViewsOf(choice.plan()));
     }
 
     private ReadEnvironment environment(QueryPlanner.Choice choice, QueryContext context) {
-        return context.environment(choice.parameters(), tokens, session.functions());
+        return context.forViewsOf(choice.plan()).environment(choice.parameters(), tokens, session.functions());
     }
 
     /** Null if it is left to DuckDB. */

@@ -77,7 +77,7 @@ final class PreparedWrite implements Prepared {
     }
 
     private ProjectEdits.EditableTable table() {
-        return writes.table(syntax.verb(), syntax.table());
+        return writes.table(syntax.verb(), syntax.table(), syntax.privileges());
     }
 
     private WritePlan newPlan(TableRules rules, List<@Nullable SqlType> known) {

@@ -1,5 +1,8 @@
 package io.millrace.sql.session;
 
+import io.millrace.access.Role;
+import io.millrace.planner.ClientText;
+import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTables;
@@ -79,6 +82,9 @@ public final class Session implements AutoCloseable {
     private static final AtomicLong OWN_REVISIONS = new AtomicLong();
 
     private final SqlTables tables;
+    /** Those of the login, and those in effect after {@code SET ROLE}. */
+    private final TableRights ownRights;
+
     private final TableRights rights;
     private final DuckDatabase database;
     private final int processId;
@@ -115,17 +121,37 @@ public final class Session implements AutoCloseable {
             Settings settings,
             int processId,
             Cancellation cancellation) {
-        this.tables = new SqlTables(tables, rights, this::uncommittedTables);
-        this.rights = rights;
+        this.ownRights = rights;
+        this.rights = new TableRights(() -> rightsAs(settings().role()), rights.roles());
+        this.tables = new SqlTables(tables, this.rights, this::uncommittedTables);
         this.database = database;
         this.processId = processId;
         this.cancellation = cancellation;
         this.transaction = new Transaction(settings, cursors::endTransaction);
     }
 
+    /** Asked at each use, so that the role ends with the membership, however the setting was made. */
+    private UserRights rightsAs(@Nullable String role) {
+        UserRights own = ownRights.current().get();
+        return role == null
+                ? own
+                : ownRights.roles().taken(own, role, settings().claims());
+    }
+
+    /** Fails unless the client may take this role. */
+    void requireRole(String role) {
+        ownRights.roles().requireExists(role);
+        var unused = new TableRights(() -> rightsAs(role)).now();
+    }
+
     /** Lets the client write editable tables and define views, as far as its role allows. */
     public void allowEdits(Editor editor, RowLocks locks) {
-        writes = new Writes(this, editor, locks);
+        writes = new Writes(
+                this,
+                editor.limitedTo(() -> settings().role() == null
+                        ? Role.OPERATE
+                        : Objects.requireNonNullElse(rights.now().role(), Role.READ)),
+                locks);
         transaction.writeWith(writes);
     }
 
@@ -136,7 +162,10 @@ public final class Session implements AutoCloseable {
 
     /** Lets the queries of this thread call the session's functions, and see the other connections. */
     public void attach(Supplier<List<Activity>> all, BooleanSupplier isOperator) {
-        functions.see(all, isOperator);
+        functions.see(
+                all,
+                () -> isOperator.getAsBoolean()
+                        && (settings().role() == null || rights.now().isOperator()));
         SessionCalls.handleWith(functions);
     }
 
@@ -303,8 +332,8 @@ public final class Session implements AutoCloseable {
             return new PreparedQuery(this, statement, declared);
         } else if (tokens.take("subscribe")) {
             return new PreparedSubscription(this, statement, declared);
-        } else if (editor != null && tokens.peek().isOneOf(Set.of("grant", "revoke"))) {
-            return new PreparedGrant(this, editor, tokens);
+        } else if (writes != null && ClientText.isAboutPrivileges(ddlText)) {
+            return new PreparedGrant(this, writes, statement, ddlText);
         } else if (writes != null && !ddlText.isEmpty()) {
             return new PreparedDdl(this, writes, statement, ddlText);
 
@@ -445,7 +474,7 @@ public final class Session implements AutoCloseable {
 
     /** Whose reads {@code pg_stat_statements} counts. */
     String statisticsUser() {
-        return Objects.requireNonNullElse(rights.now().user(), settings().user());
+        return Objects.requireNonNullElse(ownRights.now().user(), settings().user());
     }
 
     /** Null if views may read what is committed now. */

@@ -1,12 +1,17 @@
 package io.millrace.sql.session;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.base.Json;
 import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
+import io.millrace.serve.table.PolicyReader;
 import io.millrace.sql.copy.CopyOptions;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import java.io.IOException;
 import java.nio.charset.Charset;
 import java.time.DateTimeException;
 import java.time.ZoneId;
@@ -28,6 +33,8 @@ public final class Settings {
 
     static final String DUCKDB_DIALECT = "millrace.duckdb_dialect";
     static final String DIRECT_READS = "millrace.direct_reads";
+    public static final String ROLE = "role";
+    public static final String NO_ROLE = "none";
     static final String ON_CHANGE = "millrace.on_change";
     static final String REDEFINING = "millrace.redefining";
     static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
@@ -57,6 +64,8 @@ public final class Settings {
         know(READ_YOUR_WRITES, "off", Settings::onOrOff);
         know(ON_CHANGE, "wait", matching("wait|keep-state|rebuild"));
         know(REDEFINING, "", value -> value);
+        know(ROLE, NO_ROLE, value -> value.equalsIgnoreCase(NO_ROLE) ? NO_ROLE : value);
+        know(PolicyReader.CLAIMS_SETTING, "", value -> claims(value).isObject() ? value : null);
         know(DIRECT_READS, "on", Settings::onOrOff);
         know(DUCKDB_DIALECT, "on", Settings::onOrOff);
         // As in PostgreSQL without synchronous standbys, the other levels mean the same as "on".
@@ -70,7 +79,7 @@ public final class Settings {
         know(DEFAULT_READ_ONLY, "on", Settings::onOrOff);
         know(SearchPath.SETTING, "\"$user\", public", value -> value);
         // Drivers set these. Every value that is accepted means the same here.
-        know("role", "none", matching("none"));
+
         know("row_security", "on", Settings::onOrOff);
         know("check_function_bodies", "on", Settings::onOrOff);
         know("extra_float_digits", "1", matching("[123]"));
@@ -209,6 +218,26 @@ public final class Settings {
 
     String user() {
         return get("session_authorization");
+    }
+
+    /** That of {@code SET ROLE}; null if there is none. */
+    @Nullable
+    String role() {
+        String role = get(ROLE);
+        return role.equals(NO_ROLE) ? null : role;
+    }
+
+    /** Those of the token that an operator acts as. */
+    JsonNode claims() {
+        return claims(get(PolicyReader.CLAIMS_SETTING));
+    }
+
+    private static JsonNode claims(String json) {
+        try {
+            return Json.exactMapper().readTree(json.isEmpty() ? "{}" : json);
+        } catch (IOException e) {
+            return MissingNode.getInstance();
+        }
     }
 
     public Charset encoding() {

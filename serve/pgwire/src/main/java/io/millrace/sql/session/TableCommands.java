@@ -1,5 +1,6 @@
 package io.millrace.sql.session;
 
+import io.millrace.base.privileges.Privilege;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.Token;
@@ -88,8 +89,9 @@ final class TableCommands {
         return Prepared.doing("TRUNCATE TABLE", () -> {
             List<String> tables = new ArrayList<>(named);
             for (int i = 0; i < tables.size(); i++) {
-                String table =
-                        writes.table("TRUNCATE", tables.get(i)).descriptor().name();
+                String table = writes.table("TRUNCATE", tables.get(i), Privilege.TRUNCATE)
+                        .descriptor()
+                        .name();
                 writes.lockTable("TRUNCATE", table, true);
                 List<Token> statement = List.of(
                         new Token(Token.Kind.WORD, "truncate", -1), new Token(Token.Kind.QUOTED_NAME, table, -1));

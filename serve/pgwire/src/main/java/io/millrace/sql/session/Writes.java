@@ -1,6 +1,7 @@
 package io.millrace.sql.session;
 
 import io.millrace.access.Role;
+import io.millrace.base.privileges.Privilege;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
@@ -60,10 +61,13 @@ final class Writes {
     }
 
     /** A table that the client may write. */
-    ProjectEdits.EditableTable table(String verb, String name) {
+    ProjectEdits.EditableTable table(String verb, String name, Privilege... needed) {
         editor.require(Role.WRITE, verb, name);
         ProjectEdits.EditableTable table = table(name);
         session.rights().require(table.descriptor()); // row counts and key conflicts tell what a table holds
+        for (Privilege privilege : needed) {
+            session.rights().require(table.descriptor().name(), privilege);
+        }
         return table;
     }
 

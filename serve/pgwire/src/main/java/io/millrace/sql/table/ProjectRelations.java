@@ -1,13 +1,18 @@
 package io.millrace.sql.table;
 
 import io.millrace.base.SearchPath;
+import io.millrace.base.privileges.Privilege;
 import io.millrace.planner.ReadDefinitions;
+import io.millrace.planner.catalog.RelationInputs;
 import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.rights.ViewReads;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -141,6 +146,23 @@ public interface ProjectRelations {
 
     boolean mayRead(String name, UserRights rights);
 
+    /** Through which views a view or source reads which relations. */
+    private static ViewReads readsOf(String name, RelationInputs inputs) {
+        Map<String, Set<String>> direct = new HashMap<>();
+        Stream.concat(Stream.of(name), inputs.of(List.of(name), false).stream())
+                .filter(each -> !inputs.of(List.of(each), false).isEmpty())
+                .forEach(view -> direct.put(view, inputs.direct(view)));
+        return new ViewReads(Set.of(name), direct);
+    }
+
+    /** The rights with which a client reads what is behind a view or source; empty if it lacks the privilege on that or on a view behind it. */
+    static Optional<UserRights> rightsBehind(String name, RelationInputs inputs, UserRights rights) {
+        ViewReads reads = readsOf(name, inputs);
+        return Optional.of(rights.through(reads))
+                .filter(wider -> wider.has(name, Privilege.SELECT)
+                        && reads.inputs().keySet().stream().allMatch(view -> wider.has(view, Privilege.SELECT)));
+    }
+
     /** The rows of a view or source up to the present end of its input. Fails unless the client may read all of that input. */
     Scannable rows(String name, Reader reader);
 
@@ -157,6 +179,6 @@ public interface ProjectRelations {
         return new SqlFailure(
                 SqlState.NOT_ALLOWED,
                 "permission denied for " + name,
-                "It needs the right to read every table and topic behind it. Files and other systems are read only for operators.");
+                "An operator can allow it with GRANT SELECT. Without that, it needs the right to read every table and topic behind it, and files and other systems are read only for operators.");
     }
 }

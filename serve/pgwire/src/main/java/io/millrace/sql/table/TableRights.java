@@ -1,7 +1,9 @@
 package io.millrace.sql.table;
 
+import io.millrace.base.privileges.Privilege;
 import io.millrace.serve.log.LogUnavailableException;
 import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.rights.ViewReads;
 import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.text.SqlFailure;
@@ -13,8 +15,39 @@ import java.util.function.Supplier;
  *
  * @param current the client's rights at the time of the call
  */
-public record TableRights(Supplier<UserRights> current) {
+public record TableRights(Supplier<UserRights> current, ServerRoles roles) {
     public static final TableRights ALL = new TableRights(() -> UserRights.ALL);
+
+    /** For a client that cannot take other roles. */
+    public TableRights(Supplier<UserRights> current) {
+        this(current, ServerRoles.NONE);
+    }
+
+    /** For one statement. Fails unless the session may read each of its plain views. */
+    public TableRights through(ViewReads reads) {
+        if (reads.inputs().isEmpty()) {
+            return this;
+        }
+        TableRights wider = new TableRights(() -> current.get().through(reads), roles);
+        UserRights rights = wider.now();
+        for (String view : reads.inputs().keySet()) {
+            if (!rights.has(view, Privilege.SELECT)) {
+                throw new SqlFailure(
+                        SqlState.NOT_ALLOWED, "permission denied for view " + view, rights.hintForGrant(view));
+            }
+        }
+        return wider;
+    }
+
+    /** Fails unless the session has a privilege besides {@code SELECT}. */
+    public void require(String table, Privilege privilege) {
+        if (!now().has(table, privilege)) {
+            throw new SqlFailure(
+                    SqlState.NOT_ALLOWED,
+                    "permission denied for table " + table,
+                    "An operator can allow it with GRANT " + privilege + ".");
+        }
+    }
 
     public boolean mayRead(TableDescriptor table) {
         return now().mayRead(table);
@@ -48,10 +81,6 @@ public record TableRights(Supplier<UserRights> current) {
 
     private static SqlFailure refusal(UserRights rights, TableDescriptor table) {
         return new SqlFailure(
-                SqlState.NOT_ALLOWED,
-                "permission denied for table " + table.name(),
-                rights.hasPolicies(table)
-                        ? UserRights.hintForPolicies()
-                        : "An operator can allow " + rights.user() + " to read it with GRANT SELECT.");
+                SqlState.NOT_ALLOWED, "permission denied for table " + table.name(), rights.hintFor(table));
     }
 }

@@ -4,6 +4,7 @@ package io.millrace.sql.text;
 public enum SqlState {
     PROTOCOL("08P01"),
     NOT_SUPPORTED("0A000"),
+    INVALID_GRANT("0LP01"),
     STALE_STATEMENT("0A000"),
     DATA("22000"),
     OUT_OF_RANGE("22003"),

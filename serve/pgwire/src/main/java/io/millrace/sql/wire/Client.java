@@ -4,12 +4,14 @@ import io.millrace.access.Access;
 import io.millrace.access.Role;
 import io.millrace.access.User;
 import io.millrace.serve.rights.BrokerAcls;
+import io.millrace.serve.rights.UserRights;
 import io.millrace.sql.edit.Editor;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.session.Activity;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.table.Cancellation;
+import io.millrace.sql.table.ServerRoles;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -107,9 +109,9 @@ final class Client implements Runnable {
         BrokerAcls acls = server.acls();
         User known = user;
         String address = socket.getInetAddress().getHostAddress();
-        return acls == null || known == null
-                ? TableRights.ALL
-                : new TableRights(() -> acls.of(server.access(), known.name(), address));
+        return new TableRights(
+                () -> acls == null || known == null ? UserRights.ALL : acls.of(server.access(), known.name(), address),
+                new ServerRoles(server.tables(), acls, server.access(), address));
     }
 
     /** A role may change while its user is connected. */

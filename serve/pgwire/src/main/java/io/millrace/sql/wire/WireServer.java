@@ -143,6 +143,10 @@ public final class WireServer implements AutoCloseable {
         return acls;
     }
 
+    ServedTables tables() {
+        return tables;
+    }
+
     List<Activity> activities() {
         return clients.values().stream().map(Client::activity).toList();
     }

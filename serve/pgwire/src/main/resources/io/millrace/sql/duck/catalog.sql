@@ -23,28 +23,36 @@ CREATE TABLE served_columns (table_id INT, column_number SMALLINT, column_name T
 -- The number of an expression is 0, and the option of a descending term 3.
 CREATE TABLE served_indexes (secondary_id INT, table_id INT, secondary_name TEXT, term_numbers SMALLINT[], term_options SMALLINT[], term_texts TEXT[]);
 
--- What the session may do with each served table, and the size of those that it may read. SessionValues provides the variable.
+-- The size of the served tables that the session may read. SessionValues provides the variable.
 CREATE VIEW session_tables AS
-SELECT key AS session_table, (value ->> 'rows')::BIGINT AS session_rows, (value -> 'rights')::TEXT[] AS session_rights
+SELECT key AS session_table, (value ->> 'rows')::BIGINT AS session_rows
 FROM json_each(getvariable('session')::JSON, '$.tables');
 
 CREATE VIEW session_secured AS
 SELECT table_id AS secured_id FROM served_tables
 WHERE project_name IN (SELECT value ->> '$' FROM json_each(getvariable('session')::JSON, '$.rowSecurity.tables'));
 
+-- The ACLs of relations, and of schemas, whose names have a dot after them. CatalogPrivileges provides them.
+CREATE VIEW session_grants AS
+SELECT value ->> 'object' AS granted_object, value ->> 'grantee' AS grantee, value ->> 'item' AS acl_item, (value -> 'privileges')::TEXT[] AS granted,
+  (value -> 'isDefault')::BOOL AS is_default
+FROM json_each(getvariable('session')::JSON, '$.privileges.grants');
+CREATE MACRO acl_of(object_name) AS (
+  SELECT map(list(granted_object), list(items))
+  FROM (SELECT granted_object, list(acl_item ORDER BY grantee <> 'millrace', acl_item) AS items FROM millrace_catalog.session_grants WHERE NOT is_default GROUP BY ALL))[object_name];
+
 CREATE VIEW pg_settings_rows AS
 SELECT key AS name, value ->> '$' AS setting, setting AS reset_val, 'user' AS context, 'string' AS vartype
 FROM json_each(getvariable('session')::JSON, '$.settings');
 
 CREATE VIEW pg_namespace_rows AS
-SELECT *, 10 AS nspowner
+SELECT *, 10 AS nspowner, acl_of(nspname || '.') AS nspacl
 FROM (VALUES (11, 'pg_catalog'), (2200, 'public'), (13000, 'information_schema') UNION ALL FROM served_schemas) AS n(oid, nspname);
 
 CREATE VIEW pg_database_rows AS
 SELECT 1 AS oid, 'millrace' AS datname, 10 AS datdba, 6 AS encoding, 'c' AS datlocprovider, 'C' AS datcollate, 'C' AS datctype,
   true AS datallowconn, -1 AS datconnlimit, 1663 AS dattablespace;
 
-CREATE VIEW pg_user_rows AS SELECT 'millrace' AS usename, 10 AS usesysid;
 CREATE VIEW pg_am_rows AS SELECT * FROM (VALUES (2, 'heap', 't'), (403, 'btree', 'i'), (405, 'hash', 'i')) AS a(oid, amname, amtype);
 CREATE VIEW pg_tablespace_rows AS SELECT 1663 AS oid, 'pg_default' AS spcname, 10 AS spcowner;
 
@@ -72,7 +80,8 @@ FROM (
 -- A materialized view is a table, unless the query asks for materialized views: see SessionValues.
 CREATE VIEW pg_class_rows AS
 SELECT *, served_schema_id AS relnamespace, 10 AS relowner, -1 AS reltuples, 'p' AS relpersistence, true AS relispopulated,
-  oid IN (FROM session_secured) AS relrowsecurity, if(relkind IN ('r', 'm'), 'd', 'n') AS relreplident
+  oid IN (FROM session_secured) AS relrowsecurity, if(relkind IN ('r', 'm'), 'd', 'n') AS relreplident,
+  if(relkind = 'i', NULL, acl_of(if(served_schema = 'public', relname, served_schema || '.' || relname))) AS relacl
 FROM (
   SELECT table_id AS oid, served_name AS relname, if(served_kind IN ('r', 'm'), 2, 0) AS relam,
     if(served_kind = 'm' AND (getvariable('session')::JSON ->> 'asksForViews') IS DISTINCT FROM 'true', 'r', served_kind) AS relkind,

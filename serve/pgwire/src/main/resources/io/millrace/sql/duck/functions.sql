@@ -90,28 +90,34 @@ CREATE MACRO receive_name(id) AS coalesce((
   SELECT map(list(type_id + 100000), list(short_name || if(short_name ~ 'date|time|interval|numeric|uuid|json', '_recv', 'recv')))
   FROM millrace_catalog.known_types)[id::INT], 'array_recv');
 
--- A session knows only its own rights.
-CREATE MACRO has_rights(who, held, wanted) AS
-  CASE WHEN who::TEXT <> (getvariable('session')::JSON ->> '$.settings.session_authorization')
-    THEN error('millrace NOT_SUPPORTED: only the privileges of the current user can be checked')
-    ELSE list_has_any(held, string_split_regex(lower(trim(wanted)), '\s*,\s*')) END;
-CREATE MACRO rights_on(relation) AS (
-  SELECT map(list(relation_id::UINTEGER), list(if(relation_schema <> 'pg_catalog', coalesce(session_rights, []), ['select'])))
-  FROM millrace_catalog.known_relations LEFT JOIN millrace_catalog.served_tables ON table_id = relation_id
-    LEFT JOIN millrace_catalog.session_tables ON session_table = project_name)[regclass_id(relation)];
+-- Privileges. A role is given by its name or its object id, and NULL stands for the current user.
+CREATE MACRO holder_name(who) AS coalesce(
+  (SELECT map(list(oid::TEXT), list(rolname)) FROM millrace_catalog.pg_roles_rows)[who::TEXT], who::TEXT, getvariable('session')::JSON ->> '$.privileges.user');
+CREATE MACRO has_rights(held, wanted) AS list_has_any(held, string_split_regex(lower(trim(wanted)), '\s*,\s*'));
+CREATE MACRO rights_of(who, object_name) AS coalesce(
+  (SELECT map(list(holder || '/' || held_object), list(held_rights)) FROM millrace_catalog.session_rights)[holder_name(who) || '/' || object_name], []);
+CREATE MACRO rights_on(who, relation) AS rights_of(who, (
+  SELECT map(list(relation_id::UINTEGER), list(if(relation_schema = 'pg_catalog', '', project_name)))
+  FROM millrace_catalog.known_relations LEFT JOIN millrace_catalog.served_tables ON table_id = relation_id)[regclass_id(relation)]);
 CREATE MACRO has_table_privilege
-  (relation, wanted) AS has_rights(NULL, rights_on(relation), wanted),
-  (who, relation, wanted) AS has_rights(who, rights_on(relation), wanted);
+  (relation, wanted) AS has_rights(rights_on(NULL, relation), wanted),
+  (who, relation, wanted) AS has_rights(rights_on(who, relation), wanted);
 CREATE MACRO has_any_column_privilege
-  (relation, wanted) AS has_rights(NULL, rights_on(relation), wanted),
-  (who, relation, wanted) AS has_rights(who, rights_on(relation), wanted);
+  (relation, wanted) AS has_rights(rights_on(NULL, relation), wanted),
+  (who, relation, wanted) AS has_rights(rights_on(who, relation), wanted);
 CREATE MACRO has_column_privilege
-  (relation, place, wanted) AS has_rights(NULL, rights_on(relation), wanted),
-  (who, relation, place, wanted) AS has_rights(who, rights_on(relation), wanted);
-CREATE MACRO has_schema_privilege(id, wanted) AS has_rights(NULL, ['usage'], wanted), (who, id, wanted) AS has_rights(who, ['usage'], wanted);
+  (relation, place, wanted) AS has_rights(rights_on(NULL, relation), wanted),
+  (who, relation, place, wanted) AS has_rights(rights_on(who, relation), wanted);
+CREATE MACRO has_schema_privilege
+  (id, wanted) AS has_rights(rights_of(NULL, regnamespace_name(id) || '.'), wanted),
+  (who, id, wanted) AS has_rights(rights_of(who, regnamespace_name(id) || '.'), wanted);
 CREATE MACRO has_database_privilege
-  (id, wanted) AS has_rights(NULL, ['connect'], wanted),
-  (who, id, wanted) AS has_rights(who, ['connect'], wanted);
+  (id, wanted) AS has_rights(['connect'], wanted),
+  (who, id, wanted) AS has_rights(['connect'], wanted);
+CREATE MACRO is_member(who, role_given) AS holder_name(who) = holder_name(role_given) OR coalesce(list_contains(
+  (SELECT list(role_name || '/' || member_name) FROM (SELECT role_name, unnest(role_members) AS member_name FROM millrace_catalog.session_roles)),
+  holder_name(role_given) || '/' || holder_name(who)), false);
+CREATE MACRO pg_has_role(role_given, wanted) AS is_member(NULL, role_given), (who, role_given, wanted) AS is_member(who, role_given);
 
 -- About what there is none of: locks, defaults, comments, sequences, statistics, stored functions, triggers, partitions, files.
 CREATE MACRO pg_get_expr(tree, id, pretty := false) AS tree::TEXT;

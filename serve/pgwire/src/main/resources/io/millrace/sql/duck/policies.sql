@@ -7,10 +7,6 @@ FROM served_tables JOIN json_each(getvariable('session')::JSON, '$.rowSecurity.p
 CREATE MACRO role_id(role_name) AS if(role_name = 'public', 0, 1000000000 + hash(role_name) % 1000000000)::UINTEGER;
 CREATE VIEW policy_roles AS SELECT DISTINCT unnest(roles) AS role_name FROM pg_policies_rows;
 
-CREATE VIEW pg_roles_rows AS
-SELECT *, true AS rolinherit, -1 AS rolconnlimit
-FROM (SELECT 10 AS oid, 'millrace' AS rolname UNION ALL SELECT role_id(role_name), role_name FROM policy_roles WHERE role_name <> 'public');
-
 -- The stored form of an expression is its text.
 CREATE VIEW pg_policy_rows AS
 SELECT 2000000000 + hash(table_id, policyname) % 1000000000 AS oid, policyname AS polname, table_id AS polrelid,

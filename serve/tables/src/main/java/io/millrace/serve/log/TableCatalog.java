@@ -5,6 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
 import io.millrace.base.RowPolicy;
+import io.millrace.base.privileges.Acl;
+import io.millrace.base.privileges.Privileges;
+import io.millrace.base.privileges.RelationPrivileges;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
@@ -26,9 +29,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +51,8 @@ import org.slf4j.LoggerFactory;
  *
  * A table with indexes also has {@code "indexes"}, written as its option is, and {@code "createdIndexes"}, an array of {@link ServedIndex}.
  * One with row-level security has
- * {@code "policies"}, an array of {@link RowPolicy}. {@code "order"} is its default order, and {@code "project"} the id of the project that writes it.
+ * {@code "policies"}, an array of {@link RowPolicy}, and one that a statement about privileges concerns has {@code "privileges"},
+ * its {@link RelationPrivileges}. {@code "order"} is its default order, and {@code "project"} the id of the project that writes it.
  */
 public final class TableCatalog {
     public static final String TOPIC = InternalTopics.TABLES;
@@ -52,6 +60,7 @@ public final class TableCatalog {
     private static final String PROJECT = "project";
     private static final String ORDER = "order";
     private static final String POLICIES = "policies";
+    private static final String PRIVILEGES = "privileges";
     private static final String CREATED_INDEXES = "createdIndexes";
     private static final Logger LOG = LoggerFactory.getLogger(TableCatalog.class);
 
@@ -61,8 +70,26 @@ public final class TableCatalog {
 
     private final Map<String, String> projects = new ConcurrentHashMap<>();
 
-    /** @param project null if an earlier release has written the entry */
-    public record Entry(TableDescriptor table, @Nullable String project) {}
+    // Of the thread that applies.
+    private final Map<String, TableDescriptor> described = new HashMap<>();
+    private final Map<String, RelationPrivileges> privileges = new HashMap<>();
+    private UnaryOperator<Set<String>> refusedAmong = topics -> Set.of();
+    private @Nullable Privileges ofProjects;
+    private volatile Set<String> refused = Set.of();
+
+    /**
+     * @param project null if an earlier release has written the entry
+     * @param policies null without row-level security
+     */
+    public record Entry(
+            TableDescriptor table,
+            @Nullable String project,
+            @Nullable List<RowPolicy> policies,
+            RelationPrivileges privileges) {
+        public Entry(TableDescriptor table, @Nullable String project) {
+            this(table, project, null, RelationPrivileges.OPEN);
+        }
+    }
 
     public TableCatalog(TopicFollower follower, ServedTables tables) {
         this.follower = follower;
@@ -71,12 +98,13 @@ public final class TableCatalog {
     }
 
     public static ProducerRecord<String, String> entry(TableDescriptor table, @Nullable List<RowPolicy> policies) {
-        return entry(table, policies, List.of(), null);
+        return entry(table, policies, RelationPrivileges.OPEN, List.of(), null);
     }
 
     public static ProducerRecord<String, String> entry(
             TableDescriptor table,
             @Nullable List<RowPolicy> policies,
+            RelationPrivileges privileges,
             List<ServedIndex> created,
             @Nullable String project) {
         ObjectNode value = Json.mapper().createObjectNode().put("topic", table.topic());
@@ -87,6 +115,9 @@ public final class TableCatalog {
         table.primaryKey().forEach(value.putArray("primaryKey")::add);
         if (policies != null) {
             value.set(POLICIES, Json.mapper().valueToTree(policies));
+        }
+        if (!privileges.equals(RelationPrivileges.OPEN)) {
+            value.set(PRIVILEGES, Json.mapper().valueToTree(privileges));
         }
         if (project != null) {
             value.put(PROJECT, project);
@@ -120,7 +151,11 @@ public final class TableCatalog {
             String name = StandardCharsets.UTF_8.decode(key.duplicate()).toString();
             try {
                 JsonNode entry = Json.mapper().readTree(value);
-                all.add(new Entry(descriptor(name, entry), entry.path(PROJECT).textValue()));
+                all.add(new Entry(
+                        descriptor(name, entry),
+                        entry.path(PROJECT).textValue(),
+                        policies(name, entry),
+                        privileges(name, entry)));
             } catch (IOException | IllegalArgumentException | MillraceException | QueryException e) {
                 LOG.warn("The entry of table '{}' in topic {} is not valid: {}", name, TOPIC, e.getMessage());
             }
@@ -146,18 +181,24 @@ public final class TableCatalog {
             newest.remove(name);
             if (event.value() == null) {
                 tables.remove(name);
+                described.remove(name);
+                privileges.remove(name);
                 projects.remove(name);
             } else {
                 newest.put(name, event.value());
             }
         }
+        List<TableDescriptor> arrived = new ArrayList<>();
         newest.forEach((name, value) -> {
             try {
                 JsonNode entry = Json.mapper().readTree(value);
                 TableDescriptor table = descriptor(name, entry);
                 tables.setPolicies(tables.policies().with(table, policies(name, entry)));
                 projects.compute(name, (same, earlier) -> entry.path(PROJECT).textValue());
-                serve(table);
+                described.values().removeIf(other -> other.topic().equals(table.topic()));
+                described.put(name, table);
+                privileges.put(name, privileges(name, entry));
+                arrived.add(table);
                 List<ServedIndex> created = createdIndexes(entry);
                 Map<String, List<ServedIndex>> all = new HashMap<>(tables.createdIndexes());
                 if (!created.equals(Objects.requireNonNullElse(all.put(name, created), List.of()))) {
@@ -167,6 +208,79 @@ public final class TableCatalog {
                 LOG.warn("Table '{}' is not served as topic {} describes it: {}", name, TOPIC, e.getMessage());
             }
         });
+        if (!arrived.isEmpty()) {
+            enforce();
+            serveReadable(arrived);
+        }
+    }
+
+    /** Has tables left out if this finds that their topics may not be read. */
+    public void leaveOut(UnaryOperator<Set<String>> refusedTopics) {
+        refusedAmong = refusedTopics;
+    }
+
+    /** Follows changes of the right to read the tables' topics. */
+    public void checkRights() {
+        serveReadable(List.copyOf(described.values()));
+    }
+
+    private void serveReadable(List<TableDescriptor> wanted) {
+        Set<String> topics =
+                refusedAmong.apply(wanted.stream().map(TableDescriptor::topic).collect(Collectors.toSet()));
+        Set<String> names = new TreeSet<>(refused);
+        for (TableDescriptor table : wanted) {
+            if (!table.equals(described.get(table.name()))) {
+                continue; // a later entry has taken its topic
+            } else if (!topics.contains(table.topic())) {
+                names.remove(table.name());
+                serve(table);
+            } else if (names.add(table.name())) {
+                LOG.warn(
+                        "Table '{}' is not served, because this replica's login may not read topic {}. Give it the role replica, or the right to read that topic.",
+                        table.name(),
+                        table.topic());
+                tables.remove(table.name());
+            }
+        }
+        names.retainAll(described.keySet());
+        refused = Collections.unmodifiableSet(names);
+    }
+
+    /** The names of the tables that are left out. Thread-safe. */
+    public Set<String> refused() {
+        return refused;
+    }
+
+    /** @param ofAll those of the tables' projects; null if some are not known, so that only the entries tell what is open */
+    public void enforce(@Nullable Privileges ofAll) {
+        ofProjects = ofAll;
+        enforce();
+    }
+
+    private void enforce() {
+        Map<String, RelationPrivileges> restricted = new HashMap<>(privileges);
+        restricted.values().removeIf(RelationPrivileges.OPEN::equals);
+        Privileges all = ofProjects != null
+                ? ofProjects.restrictedBy(restricted)
+                : restricted.isEmpty() ? Privileges.OPEN : Privileges.onlyFor(privileges);
+        if (!all.equals(tables.policies().privileges())) {
+            tables.setPolicies(tables.policies().withPrivileges(all));
+        }
+    }
+
+    /** Privileges that this release cannot read leave the table to operators. */
+    static RelationPrivileges privileges(String name, JsonNode entry) {
+        try {
+            return entry.has(PRIVILEGES)
+                    ? Json.mapper().treeToValue(entry.get(PRIVILEGES), RelationPrivileges.class)
+                    : RelationPrivileges.OPEN;
+        } catch (IOException e) {
+            LOG.warn(
+                    "Only operators can read table '{}' here, because its privileges are not valid: {}",
+                    name,
+                    e.getMessage());
+            return new RelationPrivileges(Acl.EMPTY, Acl.EMPTY, Set.of());
+        }
     }
 
     static List<ServedIndex> createdIndexes(JsonNode entry) throws IOException {
@@ -201,7 +315,11 @@ public final class TableCatalog {
                 }
             }
         }
-        tables.register(wanted);
+        try {
+            tables.register(wanted);
+        } catch (IllegalArgumentException | MillraceException | QueryException e) {
+            LOG.warn("Table '{}' is not served as topic {} describes it: {}", wanted.name(), TOPIC, e.getMessage());
+        }
     }
 
     private static TableDescriptor descriptor(String name, JsonNode value) {

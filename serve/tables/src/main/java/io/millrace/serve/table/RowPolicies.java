@@ -1,6 +1,7 @@
 package io.millrace.serve.table;
 
 import io.millrace.base.RowPolicy;
+import io.millrace.base.privileges.Privileges;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row-level security of a project.
+ * The row-level security of a project, with its privileges, so that a reader sees both change at one moment.
  *
  * @param byTable only operators read such a table whole, even if its list is empty
  * @param topics those of these tables
@@ -18,8 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param heldBack the tables whose earlier policies still apply too
  */
 public record RowPolicies(
-        Map<String, List<RowPolicy>> byTable, Set<String> topics, List<String> problems, Set<String> heldBack) {
-    public static final RowPolicies NONE = new RowPolicies(Map.of(), Set.of(), List.of(), Set.of());
+        Map<String, List<RowPolicy>> byTable,
+        Set<String> topics,
+        List<String> problems,
+        Set<String> heldBack,
+        Privileges privileges) {
+    public static final RowPolicies NONE = new RowPolicies(Map.of(), Set.of(), List.of(), Set.of(), Privileges.OPEN);
 
     /** @param policies null if the table has no row-level security */
     public RowPolicies with(TableDescriptor table, @Nullable List<RowPolicy> policies) {
@@ -32,7 +37,7 @@ public record RowPolicies(
             tables.put(table.name(), policies);
             newTopics.add(table.topic());
         }
-        return new RowPolicies(tables, newTopics, problems, heldBack);
+        return new RowPolicies(tables, newTopics, problems, heldBack, privileges);
     }
 
     /** Those that are meant for a reader; null if the table has no row-level security. */
@@ -48,7 +53,12 @@ public record RowPolicies(
                 byTable,
                 topics,
                 Stream.concat(problems.stream(), Stream.of(problem)).toList(),
-                heldBack);
+                heldBack,
+                privileges);
+    }
+
+    public RowPolicies withPrivileges(Privileges others) {
+        return new RowPolicies(byTable, topics, problems, heldBack, others);
     }
 
     /** With the topic that a table is served from, which during an edit may not be the one that its file names. */

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.base.Json;
 import io.millrace.base.RowPolicy;
+import io.millrace.base.privileges.Privilege;
+import io.millrace.base.privileges.RelationPrivileges;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TableCatalogTest {
@@ -27,6 +30,23 @@ class TableCatalogTest {
         assertThat(TableCatalog.createdIndexes(Json.mapper().readTree(stored)))
                 .containsExactly(
                         new ServedIndex("by_mail", List.of(new ServedIndex.Term("lower(email)", true, true)), false));
+    }
+
+    @Test
+    void storedPrivilegesAreReadOrCloseTheTable() throws IOException {
+        String stored = """
+        {"privileges":{"granted":{"staff":"r"},"effective":{"*":"U","staff":"r","ann":"r"},"revoked":["bob"]}}""";
+
+        assertThat(readers(stored)).containsExactly("ann");
+        assertThat(readers(stored.replace("revoked", "future"))).isEmpty();
+        assertThat(readers("{}")).containsExactly("ann", "bob");
+    }
+
+    private static Stream<String> readers(String entry) throws IOException {
+        RelationPrivileges privileges =
+                TableCatalog.privileges("t", Json.mapper().readTree(entry));
+        return Stream.of("ann", "bob")
+                .filter(user -> privileges.of(user, Privilege.SELECT).isHeld());
     }
 
     @Test

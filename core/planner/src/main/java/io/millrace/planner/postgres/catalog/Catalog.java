@@ -76,6 +76,11 @@ public interface Catalog {
         return Optional.empty();
     }
 
+    /** Binds the query of such a view. */
+    default <T> T inView(List<String> path, Supplier<T> bind) {
+        return bind.get();
+    }
+
     /** For a read: when its transaction began. */
     default Optional<Instant> now() {
         return Optional.empty();

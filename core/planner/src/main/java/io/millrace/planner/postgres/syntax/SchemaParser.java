@@ -56,7 +56,8 @@ public final class SchemaParser {
     private @Nullable SchemaStatement statement() {
         Span at = in.peek().at();
         in.refuse("do", "A DO block in PL/pgSQL", NO_PROCEDURES);
-        if (PolicyStatement.matches(tokens.stream().map(Token::text))) {
+        if (PolicyStatement.matches(tokens.stream().map(Token::text))
+                || PrivilegeStatement.matches(tokens.stream().map(Token::text))) {
             return null;
         } else if (in.accept("create")) {
             return create();
@@ -64,11 +65,7 @@ public final class SchemaParser {
             return new AlterParser(in).statement();
         } else if (hasNoEffect()) {
             return skipped();
-        } else if (in.isAny("grant", "revoke") || in.is("alter", "default", "privileges")) {
-            return skipped(new Notice(
-                    at,
-                    "These privileges are not applied",
-                    "Send GRANT SELECT to the SQL port of the running server."));
+
         } else if (in.is("alter", "index")) {
             throw at.unsupported(
                     "Renaming an index",
