@@ -1,5 +1,7 @@
 package io.millrace.app;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Parts of a project move to a real Flink cluster and back at random, between edits, restarts, lost TaskManagers and expired events. */
+/** Parts of a project move to a real Flink cluster and back at random, between edits, backups, killed commands, restarts, lost TaskManagers and expired events. */
 @Tag("slow")
 @Tag("extended")
 @Tag("cluster")
@@ -19,6 +21,14 @@ class RandomMovesTest {
     private static final List<String> BOOKS = List.of("books");
     private static final List<List<String>> PARTS =
             List.of(PROJECT, BOOKS, List.of("copy"), List.of("audit"), List.of("books", "copy"));
+    private static final List<String> KILLS = List.of(
+            "job stopped",
+            "state installed",
+            "edit recorded",
+            "move recorded",
+            "state uploaded",
+            "job recorded",
+            "job submitted");
     private static final int STEPS = 6;
 
     @TempDir
@@ -27,6 +37,9 @@ class RandomMovesTest {
     @TempDir
     private Path folder;
 
+    @TempDir
+    private Path other;
+
     @Test
     void randomLivesKeepEveryTableEqualToItsQuery() throws Exception {
         long first = Long.getLong("oracle.from", 1);
@@ -34,7 +47,7 @@ class RandomMovesTest {
             for (long seed = first; seed < first + Integer.getInteger("oracle.seeds", 1); seed++) {
                 List<String> history = new ArrayList<>();
                 try (MovingProject project = new MovingProject(Files.createDirectory(folder.resolve("life" + seed)))) {
-                    live(project, flink, new SplittableRandom(seed), history);
+                    live(project, flink, seed, history);
                     System.out.println("Life " + seed + " is clean: " + history);
                 } catch (AssertionError e) {
                     throw new AssertionError("Life " + seed + " has failed after " + history + "\n" + flink.log(), e);
@@ -43,14 +56,20 @@ class RandomMovesTest {
         }
     }
 
-    private static void live(MovingProject project, FlinkProcesses flink, SplittableRandom random, List<String> history)
-            throws Exception {
+    private void killDeploy(MovingProject project, String step) throws Exception {
+        try (CommandProcess deploy = KilledAtStep.start(other, step, 1, project.arguments(BOOKS))) {
+            assertThat(deploy.await(RunningFolder.LIMIT)).as(deploy.err()).isEqualTo(137);
+        }
+    }
+
+    private void live(MovingProject project, FlinkProcesses flink, long life, List<String> history) throws Exception {
+        SplittableRandom random = new SplittableRandom(life);
         boolean hasJob = false;
         boolean areBooksThere = false;
         for (int step = 0; step < STEPS; step++) {
             List<String> part = PARTS.get(random.nextInt(PARTS.size()));
-            int choice = hasJob ? random.nextInt(6) : 0;
-            history.add(List.of("deploy " + part, "back", "kill", "edit", "restart", "expire")
+            int choice = hasJob ? random.nextInt(8) : 0;
+            history.add(List.of("deploy " + part, "back", "kill", "edit", "restart", "expire", "backup", "killed edit")
                     .get(choice));
             switch (choice) {
                 case 0 -> {
@@ -76,7 +95,18 @@ class RandomMovesTest {
                     }
                 }
                 case 4 -> project.server().command("restart", "debits");
-                default -> project.expireTransfers();
+                case 5 -> project.expireTransfers();
+                case 6 ->
+                    project.server()
+                            .command("backup", other.resolve("backups-" + life).toString());
+                default -> {
+                    project.editTurnover();
+                    if (areBooksThere) {
+                        killDeploy(project, KILLS.get(random.nextInt(KILLS.size())));
+                        project.assertDebits();
+                        project.deploy(BOOKS, "--to", flink.place());
+                    }
+                }
             }
             project.raiseFee();
             project.assertRight();

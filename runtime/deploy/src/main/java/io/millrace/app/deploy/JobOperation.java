@@ -165,7 +165,8 @@ public final class JobOperation implements AutoCloseable {
     private void restartJobs() {
         for (Deployment each : folder.readable()) {
             String earlierJobId = runs.get(each.progress().run());
-            if (earlierJobId != null && !each.awaitsFirstJob() && each.operator() == null) {
+            // A job of Flink SQL keeps its run while its tables are emptied, so it must not resume unasked.
+            if (earlierJobId != null && each.isOnSessionCluster()) {
                 ClusterPipeline job = new ClusterPipeline(folder, each);
                 try {
                     if (job.isInterrupted(earlierJobId)) {
