@@ -65,9 +65,10 @@ public record JobDifference(String reason, boolean makesRowsWrong) {
                 && old.changedFunctions(wanted).isEmpty()) {
             return Optional.empty();
         }
+        List<PlannedTable> sources = wanted == null ? List.of() : wanted.sources();
         List<String> retyped = old.sources().stream()
-                .filter(table -> wanted != null && plans.runtime().traits().copiesDatabase(table))
-                .flatMap(table -> wanted.sources().stream()
+                .filter(table -> plans.runtime().traits().copiesDatabase(table))
+                .flatMap(table -> sources.stream()
                         .filter(now -> now.identifier().equals(table.identifier()))
                         .flatMap(now -> retypedColumns(table, now)))
                 .toList();
