@@ -84,7 +84,7 @@ final class RoleDdl {
         Stream.concat(roles.stream(), members.stream()).forEach(each -> requireExists(factory, project, each));
         for (String role : roles) {
             members.stream()
-                    .filter(member -> project.roles().belongsTo(role, member))
+                    .filter(added -> project.roles().membersOf(List.of(added)).contains(role) || added.equals(role))
                     .findFirst()
                     .ifPresent(member -> {
                         throw new SqlFailure(

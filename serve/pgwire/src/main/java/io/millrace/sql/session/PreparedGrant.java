@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class PreparedGrant implements Prepared {
     private final Session session;
-    private final Writes writes;
+
     private final Editor editor;
     private final PreparedDdl ddl;
     private final PrivilegeStatement statement;
 
     PreparedGrant(Session session, Writes writes, List<Token> tokens, String text) {
         this.session = session;
-        this.writes = writes;
+
         this.editor = writes.editor();
         this.ddl = new PreparedDdl(session, writes, tokens, text);
         try {

@@ -231,7 +231,8 @@ public final class TableCatalog {
         for (TableDescriptor table : wanted) {
             if (!table.equals(described.get(table.name()))) {
                 continue; // a later entry has taken its topic
-            } else if (!topics.contains(table.topic())) {
+            }
+            if (!topics.contains(table.topic())) {
                 names.remove(table.name());
                 serve(table);
             } else if (names.add(table.name())) {
