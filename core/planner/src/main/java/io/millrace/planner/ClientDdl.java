@@ -226,9 +226,9 @@ public record ClientDdl(
                 readerOf("millrace_query"));
     }
 
-    /** A statement in Flink's dialect that calls a function, so that planning it checks the function; empty for one in Java. */
+    /** A statement in Flink's dialect that calls a function, so that planning it checks the function; empty for one in Java or for policies. */
     public static Optional<String> callerOf(SqlStatement create) {
-        return InlineFunctions.isDefinition(create)
+        return InlineFunctions.isDefinition(create) && !PostgresStatements.isForPolicies(create)
                 ? Optional.of(collecting(
                         "SELECT " + SqlToken.quoted(create.definedName().orElseThrow()) + "("
                                 + String.join(", ", Collections.nCopies(InlineFunctions.parameterCount(create), "NULL"))

@@ -51,11 +51,7 @@ final class Dialects {
             types = TypeStatements.apply(types, statement);
             return true;
         } else if (InlineFunctions.isDefinition(statement)) {
-            InlineFunction function = statement.dialect() == SqlDialect.POSTGRES
-                    ? postgres.function(statement)
-                    : functions.read(statement);
-            kernels.declare(SqlLexer.tokens(function.body(), 0), flink);
-            functions.add(statement, function);
+            defineFunction(statement);
             return true;
         }
         return statement.kind() == StatementKind.DROP
@@ -63,6 +59,24 @@ final class Dialects {
                         .filter(subject -> subject.name().kind() == StatementNames.Kind.FUNCTION)
                         .map(subject -> dropFunction(subject.name().text()))
                         .orElse(false);
+    }
+
+    private void defineFunction(SqlStatement statement) {
+        InlineFunction function;
+        try {
+            function = statement.dialect() == SqlDialect.POSTGRES
+                    ? postgres.function(statement)
+                    : functions.read(statement);
+        } catch (SqlError e) {
+            // A policy binds the body itself, so the error is one only for other callers.
+            if (!functions.ofPolicies().containsValue(e) && !PostgresStatements.isForPolicies(statement)) {
+                throw e;
+            }
+            functions.addOfPolicies(statement, e);
+            return;
+        }
+        kernels.declare(SqlLexer.tokens(function.body(), 0), flink);
+        functions.add(statement, function);
     }
 
     UserTypes types() {

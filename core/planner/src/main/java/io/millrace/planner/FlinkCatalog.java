@@ -20,6 +20,7 @@ import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.result.AppliedCorrections;
 import io.millrace.planner.result.MaintainedTables;
+import io.millrace.planner.text.SqlError;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.FlinkEnvironment;
 import io.millrace.rewrite.JavaFunctions;
@@ -58,6 +59,7 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
             String database,
             ZoneId zone,
             Map<String, InlineFunction> functions,
+            Map<String, SqlError> functionsOfPolicies,
             UserTypes types) {
         static Session of(FlinkEnvironment flink, InlineFunctions functions, UserTypes types) {
             return new Session(
@@ -66,6 +68,7 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
                     String.valueOf(flink.getCurrentDatabase()),
                     flink.getConfig().getLocalTimeZone(),
                     functions.all(),
+                    functions.ofPolicies(),
                     types);
         }
 
@@ -184,6 +187,10 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
 
     @Override
     public Optional<InlineFunction> inlineFunction(String name) {
+        SqlError unavailable = session.functionsOfPolicies.get(name.toLowerCase(Locale.ROOT));
+        if (unavailable != null) {
+            throw unavailable;
+        }
         return Optional.ofNullable(session.functions.get(name.toLowerCase(Locale.ROOT)));
     }
 

@@ -1,9 +1,6 @@
 package io.millrace.planner;
 
 import io.millrace.planner.flinksql.InlineFunctions;
-import io.millrace.planner.postgres.Translator;
-import io.millrace.planner.postgres.catalog.Catalog;
-import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.text.Script;
@@ -90,9 +87,8 @@ final class ParsedDefinitions implements ReadDefinitions {
     }
 
     @Override
-    public Optional<InlineFunction> function(String name, Catalog catalog) {
-        return parsed(functions.get(name.toLowerCase(Locale.ROOT)), Statement.CreateFunction.class)
-                .map(function -> new Translator(catalog).function(function));
+    public Optional<Statement.CreateFunction> definition(String name) {
+        return parsed(functions.get(name.toLowerCase(Locale.ROOT)), Statement.CreateFunction.class);
     }
 
     @Override

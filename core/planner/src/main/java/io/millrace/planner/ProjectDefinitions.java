@@ -1,9 +1,6 @@
 package io.millrace.planner;
 
 import io.millrace.planner.flinksql.InlineFunctions;
-import io.millrace.planner.postgres.Translator;
-import io.millrace.planner.postgres.catalog.Catalog;
-import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
@@ -74,9 +71,8 @@ public final class ProjectDefinitions implements ReadDefinitions {
     }
 
     @Override
-    public Optional<InlineFunction> function(String name, Catalog catalog) {
-        return parsed(Name.of(StatementNames.Kind.FUNCTION, name), Statement.CreateFunction.class)
-                .map(function -> new Translator(catalog).function(function));
+    public Optional<Statement.CreateFunction> definition(String name) {
+        return parsed(Name.of(StatementNames.Kind.FUNCTION, name), Statement.CreateFunction.class);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import io.millrace.planner.postgres.Translator;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Statement;
@@ -19,7 +20,11 @@ public interface ReadDefinitions {
     boolean isExpandableFunction(String name);
 
     /** Empty unless it is written in PostgreSQL's dialect, and so are those that it calls. */
-    Optional<InlineFunction> function(String name, Catalog catalog);
+    Optional<Statement.CreateFunction> definition(String function);
+
+    default Optional<InlineFunction> function(String name, Catalog catalog) {
+        return definition(name).map(function -> new Translator(catalog).function(function));
+    }
 
     /** Empty unless its query can take its place: one in PostgreSQL's dialect that reads only served tables. */
     Optional<Statement.CreateAs> view(String name);

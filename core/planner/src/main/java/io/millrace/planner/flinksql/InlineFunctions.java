@@ -26,6 +26,9 @@ public final class InlineFunctions {
     private final TableEnvironmentInternal flink;
     private final Map<String, InlineFunction> byName = new HashMap<>();
 
+    /** For each function that only row policies can call, the error of any other caller. */
+    private final Map<String, SqlError> ofPolicies = new HashMap<>();
+
     public InlineFunctions(TableEnvironmentInternal flink) {
         this.flink = flink;
     }
@@ -57,17 +60,29 @@ public final class InlineFunctions {
         return Map.copyOf(byName);
     }
 
+    public Map<String, SqlError> ofPolicies() {
+        return Map.copyOf(ofPolicies);
+    }
+
+    public void addOfPolicies(SqlStatement definition, SqlError error) {
+        String name = definition.definedName().orElseThrow().toLowerCase(Locale.ROOT);
+        byName.remove(name);
+        ofPolicies.put(name, error);
+    }
+
     Optional<InlineFunction> find(String name) {
         return Optional.ofNullable(byName.get(name.toLowerCase(Locale.ROOT)));
     }
 
     /** Returns whether there was such a function. */
     public boolean drop(String name) {
-        return byName.remove(name.toLowerCase(Locale.ROOT)) != null;
+        String key = name.toLowerCase(Locale.ROOT);
+        return ofPolicies.remove(key) != null || byName.remove(key) != null;
     }
 
     public void add(SqlStatement definition, InlineFunction function) {
         if (find(function.name()).isEmpty() || definition.hasLeading("REPLACE")) {
+            ofPolicies.remove(function.name().toLowerCase(Locale.ROOT));
             byName.put(function.name().toLowerCase(Locale.ROOT), function);
         } else if (!definition.hasLeading("IF")) {
             throw SqlError.in(

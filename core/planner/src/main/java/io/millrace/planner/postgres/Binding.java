@@ -246,9 +246,13 @@ final class Binding {
                         .lacking(Refusal.Missing.TABLE));
     }
 
+    boolean isSqlFunction(String name) {
+        return catalog.policyFunction(name, false).isPresent()
+                || catalog.inlineFunction(name).isPresent();
+    }
+
     boolean isUserFunction(String name) {
-        return catalog.inlineFunction(name).isPresent()
-                || catalog.javaFunction(name).isPresent();
+        return isSqlFunction(name) || catalog.javaFunction(name).isPresent();
     }
 
     /** The hint for an unknown name. */

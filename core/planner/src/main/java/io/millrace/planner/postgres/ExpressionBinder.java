@@ -174,7 +174,14 @@ final class ExpressionBinder {
         return !contains(
                 expr,
                 part -> part instanceof Expr.Call call
-                        && (call.modifiers().over() != null || isAggregate(call) || SetFunctions.has(call.name())));
+                        && (call.modifiers().over() != null || isAggregate(call) || returnsSet(call.name())));
+    }
+
+    private boolean returnsSet(String function) {
+        return SetFunctions.has(function)
+                || PolicyCall.of(binding, scope, function)
+                        .filter(PolicyCall::returnsSet)
+                        .isPresent();
     }
 
     static boolean contains(Expr expr, Predicate<Expr> test) {
@@ -185,7 +192,7 @@ final class ExpressionBinder {
     boolean isAggregate(Expr expr) {
         if (!(expr instanceof Expr.Call call)
                 || call.modifiers().over() != null
-                || binding.catalog.inlineFunction(call.name()).isPresent()) {
+                || binding.isSqlFunction(call.name())) {
             return false;
         }
         return binding.catalog
@@ -354,6 +361,15 @@ final class ExpressionBinder {
             return binding.at(call.at(), () -> windowed(call, window));
         } else if (isAggregate(call)) {
             return grouped(call);
+        }
+        PolicyCall ofPolicy = PolicyCall.of(binding, scope, name).orElse(null);
+        if (ofPolicy != null && call.modifiers().equals(Expr.Modifiers.NONE)) {
+            Value result = ofPolicy.bind(bind(call.arguments()));
+            if (ofPolicy.returnsSet() && selectList == null) {
+                throw new Invalid(
+                        name + " returns rows, and is not allowed in " + clause, "Write (SELECT " + name + "(…)).");
+            }
+            return ofPolicy.returnsSet() && selectList != null ? selectList.unnest(result) : result;
         }
         InlineFunction inline = binding.catalog.inlineFunction(name).orElse(null);
         FunctionKind kind = binding.catalog

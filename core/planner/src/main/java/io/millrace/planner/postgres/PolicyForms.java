@@ -1,7 +1,7 @@
 package io.millrace.planner.postgres;
 
 import io.millrace.planner.postgres.syntax.Expr;
-import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.FunctionQuery;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
@@ -60,20 +60,20 @@ public final class PolicyForms {
                 : null;
     }
 
+    /** Whether a policy has a function of this name without a definition. */
+    public static boolean isBuiltIn(String function) {
+        return function.equals(CLAIMS) || NAMED_CLAIMS.containsKey(function);
+    }
+
     private static Value session(String function, Value... texts) {
         return ReadInputs.sessionCall(BoundRead.SESSION_VALUE, function, List.of(texts));
     }
 
     /** Policies often have {@code (SELECT auth.uid())}, so that PostgreSQL calls it once. */
     private @Nullable Value onlyValue(Expr.Subquery subquery) {
-        return subquery.use() == Expr.Subquery.Use.VALUE
-                        && subquery.query() instanceof Query.Select select
-                        && select.from().isEmpty()
-                        && select.where() == null
-                        && select.having() == null
-                        && select.items().size() == 1
-                        && binder.isPerRow(select.items().get(0).value())
-                ? binder.bind(select.items().get(0).value())
+        Expr value = FunctionQuery.onlyValue(subquery.query());
+        return subquery.use() == Expr.Subquery.Use.VALUE && value != null && binder.isPerRow(value)
+                ? binder.bind(value)
                 : null;
     }
 

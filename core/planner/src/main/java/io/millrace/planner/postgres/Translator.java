@@ -270,7 +270,13 @@ public final class Translator {
             parameters.add(new Field("$" + (i + 1), value));
         }
         Expr body = function.body();
-
+        if (body == null || !function.query().isPlain()) {
+            throw function.at()
+                    .error(
+                            "Only a row policy can call function '" + function.name()
+                                    + "', because it has FROM, SETOF, a default, SECURITY DEFINER or SET",
+                            "Write RETURN and an expression, or write a view and join it.");
+        }
         Scope scope = Scope.EMPTY.inner(List.of(new Scope.Table(function.name(), parameters)), parameters);
         Value result = Invalid.at(body.at(), () -> {
             Value value = scalar(binding, scope, body, "a function");

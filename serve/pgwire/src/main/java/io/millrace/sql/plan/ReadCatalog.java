@@ -15,6 +15,7 @@ import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.postgres.catalog.PolicyFunction;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.serve.rights.ViewReads;
@@ -46,8 +47,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What one binding of a client's query can name: the served tables, and the definitions of the project. */
 public final class ReadCatalog implements Catalog {
-    private static final String AS_OWNER = "$owner ";
-
     private final PlanningContext context =
             new PlanningContext(new Configuration(), (one, other, settings) -> ConstantEvaluator.Comparison.UNKNOWN);
     private final NamedQueries namedQueries = NamedQueries.withoutCopies(context);
@@ -100,7 +99,7 @@ public final class ReadCatalog implements Catalog {
 
     /** Whether one of the names that are {@link #read} is that of a table in a {@code SECURITY DEFINER} function of a policy. */
     public static boolean isReadAsOwner(String name) {
-        return name.startsWith(AS_OWNER);
+        return name.startsWith(PolicyNames.AS_OWNER);
     }
 
     /** Whether the time is a constant of the plan. */
@@ -120,6 +119,13 @@ public final class ReadCatalog implements Catalog {
     @Override
     public boolean isPolicy() {
         return isPolicy;
+    }
+
+    @Override
+    public Optional<PolicyFunction> policyFunction(String name, boolean asOwner) {
+        PolicyNames names =
+                new PolicyNames(definitions, table -> tables.apply(table).isPresent());
+        return isPolicy ? definedName(name).flatMap(found -> names.function(found, path, asOwner)) : Optional.empty();
     }
 
     private LogicalType typeOf(TableDescriptor table, TableColumn column) {
@@ -218,38 +224,41 @@ public final class ReadCatalog implements Catalog {
     @Override
     public Optional<Table> table(List<String> written) {
         String name = String.join(".", written);
-        return Optional.ofNullable(read.get(name)).or(() -> tables.apply(name)).map(table -> {
-            read.put(name, table);
-            named.add(table.name());
-            List<TableColumn> columns = name.equals(table.name()) ? table.columns() : table.storedColumns();
-            // Any cell can be NULL: other programs can write a table's topic.
-            RowType type =
-                    new RowType(map(columns, column -> new RowType.RowField(column.name(), typeOf(table, column))));
-            ScanNode.Source source = new ScanNode.Source(
-                    new CatalogTable(
-                            ObjectIdentifier.of("millrace", "public", name),
-                            new CatalogTable.Definition(
-                                    List.of(),
-                                    List.of(),
-                                    table.visibleKey(),
-                                    List.of(),
-                                    List.of(),
-                                    null,
-                                    Map.of(),
-                                    "")),
-                    type,
-                    List.of(),
-                    new StoredRows());
-            return new Table(
-                    type,
-                    table.visibleKey(),
-                    List.of(),
-                    LostOrder.NONE,
-                    () -> new Relation(new ScanNode(
-                            source,
-                            map(type.getFields(), field -> context.column(field.getName(), field.getType())),
-                            Lists.range(columns.size()))));
-        });
+        String stored = isPolicy && isReadAsOwner(name) ? name.substring(PolicyNames.AS_OWNER.length()) : name;
+        return Optional.ofNullable(read.get(name))
+                .or(() -> tables.apply(stored))
+                .map(table -> {
+                    read.put(name, table);
+                    named.add(table.name());
+                    List<TableColumn> columns = stored.equals(table.name()) ? table.columns() : table.storedColumns();
+                    // Any cell can be NULL: other programs can write a table's topic.
+                    RowType type = new RowType(
+                            map(columns, column -> new RowType.RowField(column.name(), typeOf(table, column))));
+                    ScanNode.Source source = new ScanNode.Source(
+                            new CatalogTable(
+                                    ObjectIdentifier.of("millrace", "public", name),
+                                    new CatalogTable.Definition(
+                                            List.of(),
+                                            List.of(),
+                                            table.visibleKey(),
+                                            List.of(),
+                                            List.of(),
+                                            null,
+                                            Map.of(),
+                                            "")),
+                            type,
+                            List.of(),
+                            new StoredRows());
+                    return new Table(
+                            type,
+                            table.visibleKey(),
+                            List.of(),
+                            LostOrder.NONE,
+                            () -> new Relation(new ScanNode(
+                                    source,
+                                    map(type.getFields(), field -> context.column(field.getName(), field.getType())),
+                                    Lists.range(columns.size()))));
+                });
     }
 
     /** A source that takes over no part of a query. */

@@ -3,7 +3,6 @@ package io.millrace.sql.policy;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.base.RowPolicy;
-import io.millrace.base.SearchPath;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.PolicyForms;
@@ -13,12 +12,11 @@ import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.serve.store.Index;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.exec.RowTest;
+import io.millrace.sql.plan.PolicyNames;
 import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.plan.ReadCatalog;
-import io.millrace.sql.table.TableNames;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -27,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -84,6 +83,26 @@ public final class PolicyBinder {
                                                 && reaches(read, next, target, first, seen))));
     }
 
+    /** The served tables that a table's policies read, at any depth. */
+    public Set<String> tablesReadBy(TableDescriptor table) {
+        Set<String> found = new TreeSet<>();
+        addTablesReadBy(table, found);
+        return found;
+    }
+
+    private void addTablesReadBy(TableDescriptor table, Set<String> found) {
+        for (RowPolicy policy : policies.getOrDefault(table.name(), List.of())) {
+            bind(table, policy)
+                    .tests()
+                    .flatMap(test -> test.tables().values().stream())
+                    .forEach(read -> {
+                        if (found.add(read.name())) {
+                            addTablesReadBy(read, found);
+                        }
+                    });
+        }
+    }
+
     private static boolean shareReaders(RowPolicy one, RowPolicy other) {
         return one.roles().contains(RowPolicy.PUBLIC)
                 || Stream.concat(one.roles().stream(), one.members().stream())
@@ -98,10 +117,8 @@ public final class PolicyBinder {
         String query = "SELECT true FROM " + Token.name(RowTest.TESTED) + " AS " + Token.name(key.table.name())
                 + " WHERE (" + key.condition.using() + ")";
         try {
-            return new QuerySyntax(TableNames.resolve(
-                                            Statements.of(query).get(0),
-                                            written -> resolve(written, key.condition.path())))
-                                    .query()
+            return new PolicyNames(definitions, name -> tables.apply(name).isPresent())
+                                    .query(query, key.condition.path())
                             instanceof Query.Select select
                     ? divide(key, select, requireNonNull(select.where()), false)
                     : new BoundCondition.Invalid("It is not a condition");
@@ -119,15 +136,6 @@ public final class PolicyBinder {
     private static BoundCondition invalid(RuntimeException error, @Nullable String hint) {
         return new BoundCondition.Invalid(
                 error.getMessage() + (hint == null || hint.isEmpty() ? "" : ". " + hint.replaceFirst("\\.$", "")));
-    }
-
-    private Optional<String> resolve(List<String> written, SearchPath path) {
-        String name = written.get(written.size() - 1);
-        return (written.size() > 1 ? Stream.of(written.get(written.size() - 2)) : path.schemas().stream())
-                .map(schema -> SearchPath.qualified(schema, name))
-                .filter(each ->
-                        tables.apply(each).isPresent() || definitions.view(each).isPresent())
-                .findFirst();
     }
 
     /** Negations move inward, which keeps SQL's rules for NULL. */

@@ -123,4 +123,9 @@ public interface Catalog {
     default boolean isPolicy() {
         return false;
     }
+
+    /** @param asOwner whether the call is within a {@code SECURITY DEFINER} function */
+    default Optional<PolicyFunction> policyFunction(String name, boolean asOwner) {
+        return Optional.empty();
+    }
 }

@@ -52,6 +52,7 @@ public sealed interface Statement {
     }
 
     /** @param names empty for a parameter without one */
+    /** @param body null unless it is one expression */
     record CreateFunction(
             Span at,
             String name,
@@ -60,8 +61,14 @@ public sealed interface Statement {
             List<TypeName> types,
             TypeName result,
             boolean isStrict,
-            Expr body)
-            implements Statement {}
+            @Nullable Expr body,
+            FunctionQuery query)
+            implements Statement {
+        /** Whether only a row policy can call it. */
+        public boolean isForPolicies() {
+            return body == null || !query.isPlain() || query.needsReader();
+        }
+    }
 
     record CreateModel(
             String verb, List<String> path, List<Column> input, List<Column> output, Map<String, String> options)

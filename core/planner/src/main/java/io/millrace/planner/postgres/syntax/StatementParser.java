@@ -1,6 +1,5 @@
 package io.millrace.planner.postgres.syntax;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -175,70 +174,6 @@ public final class StatementParser {
         if (!in.accept("(")) {
             return new Statement.Words(tokens); // a Java class
         }
-        List<String> names = new ArrayList<>();
-        List<TypeName> types = in.is(")") ? List.of() : in.list(() -> parameter(names));
-        in.expect(")", "returns");
-        if (in.isAny("table", "setof")) {
-            throw in.peek().at().unsupported("A function that returns rows", "Write a view, or use LANGUAGE python.");
-        }
-        TypeName result = TypeName.parse(in);
-        boolean isStrict = false;
-        Expr body = null;
-        while (!in.isAtEnd() || body == null) {
-            if (in.accept("strict") || in.accept("returns", "null", "on", "null", "input")) {
-                isStrict = true;
-            } else if (in.accept("language")) {
-                Token language = in.take();
-                if (!language.value().equalsIgnoreCase("sql")) {
-                    throw language.at()
-                            .unsupported(
-                                    "This language",
-                                    "Write a function in SQL, with LANGUAGE python, or in Java: CREATE FUNCTION name AS 'class'.");
-                }
-            } else if (body == null && in.isAny("return", "as")) {
-                body = in.take().is("return") ? queries.expressions().expression() : quotedBody();
-            } else if (!(in.accept("immutable")
-                    || in.accept("stable")
-                    || in.accept("parallel", "safe")
-                    || in.accept("called", "on", "null", "input"))) {
-                throw in.unexpected("RETURN and an expression");
-            }
-        }
-        return new Statement.CreateFunction(
-                at, path.get(path.size() - 1), replaces, names, types, result, isStrict, body);
-    }
-
-    private TypeName parameter(List<String> names) {
-        var unused = in.accept("in");
-        int position = in.position();
-        TypeName type = TypeName.parse(in);
-        if (in.isAny(",", ")")) {
-            names.add("");
-            return type;
-        }
-        in.rewind(position);
-        names.add(in.identifier());
-        return TypeName.parse(in);
-    }
-
-    /** {@code AS $$ SELECT expression $$}. */
-    private Expr quotedBody() {
-        Token quoted = in.peek();
-        String text = in.string();
-        int offset =
-                quoted.start() + (quoted.text().startsWith("$") ? quoted.text().indexOf('$', 1) : 0) + 1;
-        List<Token> body = Lexer.statement(" ".repeat(offset) + text, offset).stream()
-                .filter(token -> !token.is(";"))
-                .toList();
-        Tokens inner = new Tokens(body.isEmpty() ? List.of(quoted) : body);
-        inner.expect("select");
-        Expr value = new QueryParser(inner).expressions().expression();
-        if (!inner.isAtEnd()
-                || !text.substring(body.get(body.size() - 1).at().end() - offset)
-                        .matches("[;\\s]*")) {
-            throw quoted.at()
-                    .unsupported("A function with more than one expression", "Write RETURN and the expression.");
-        }
-        return value;
+        return new FunctionParser(in).function(at, path.get(path.size() - 1), replaces);
     }
 }
