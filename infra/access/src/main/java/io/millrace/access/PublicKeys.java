@@ -1,18 +1,28 @@
 package io.millrace.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.HttpClients;
+import io.millrace.base.Json;
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Key;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
@@ -40,6 +50,7 @@ final class PublicKeys implements VerificationKeyResolver {
     private final String location;
     private final LongSupplier nanoTime;
     private final @Nullable HttpClient http;
+    private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private volatile @Nullable List<JsonWebKey> keys;
     private volatile long attemptNanos;
 
@@ -81,6 +92,21 @@ final class PublicKeys implements VerificationKeyResolver {
         return resolver.resolveKey(signature, nesting);
     }
 
+    /** Whether it still has a key. If it is old, it is read again in the background. */
+    boolean contains(Key key) {
+        if (isOlderThan(MAX_AGE) && isRefreshing.compareAndSet(false, true)) {
+            Threads.startDaemon("millrace-jwt-keys", () -> {
+                try {
+                    refresh();
+                } finally {
+                    isRefreshing.set(false);
+                }
+            });
+        }
+        List<JsonWebKey> known = keys;
+        return known != null && known.stream().anyMatch(each -> key.equals(each.getKey()));
+    }
+
     private boolean isOlderThan(Duration age) {
         return nanoTime.getAsLong() - attemptNanos >= age.toNanos();
     }
@@ -91,12 +117,30 @@ final class PublicKeys implements VerificationKeyResolver {
         }
         attemptNanos = nanoTime.getAsLong();
         try {
-            keys = new JsonWebKeySet(read()).getJsonWebKeys();
-        } catch (IOException | JoseException e) {
+            keys = parse(read());
+        } catch (IOException | JoseException | CertificateException e) {
             LOG.warn("The JSON Web Key Set {} cannot be read: {}", location, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Google publishes Firebase's keys as an object with a certificate for each key id. */
+    private static List<JsonWebKey> parse(String json) throws IOException, JoseException, CertificateException {
+        JsonNode all = Json.mapper().readTree(json);
+        if (all.has("keys") || all.properties().isEmpty()) {
+            return new JsonWebKeySet(json).getJsonWebKeys();
+        }
+        List<JsonWebKey> found = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> entry : all.properties()) {
+            byte[] pem = entry.getValue().asText().getBytes(StandardCharsets.US_ASCII);
+            JsonWebKey key = JsonWebKey.Factory.newJwk(CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(pem))
+                    .getPublicKey());
+            key.setKeyId(entry.getKey());
+            found.add(key);
+        }
+        return found;
     }
 
     private String read() throws IOException, InterruptedException {

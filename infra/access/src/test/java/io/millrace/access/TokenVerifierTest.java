@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.base.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Key;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwk.EcJwkGenerator;
@@ -23,6 +26,7 @@ import org.jose4j.keys.EllipticCurves;
 import org.jose4j.keys.HmacKey;
 import org.jose4j.lang.UnresolvableKeyException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class TokenVerifierTest {
@@ -75,6 +79,60 @@ class TokenVerifierTest {
         assertThatThrownBy(() -> TokenVerifier.ofSecret("short", null, null)).hasMessageContaining("32 bytes");
     }
 
+    @Test
+    void aTokenNeedsOneOfEachListAndWithoutAudienceItsClientCounts() throws Exception {
+        String previous = "the secret that was in use before this one";
+        TokenVerifier verifier =
+                TokenVerifier.ofSecrets(List.of(previous, SECRET), List.of("other", "idp"), List.of("web", "shop"));
+        String cognito = "{'iss':'idp','sub':'ann','exp':9000000000,'client_id':'web'}";
+        assertThat(answer(verifier, "HS256", SHARED, VALID)).isEqualTo("ann");
+        assertThat(answer(verifier, "HS256", new HmacKey(previous.getBytes(StandardCharsets.UTF_8)), cognito))
+                .isEqualTo("ann");
+        assertThat(answer(verifier, "HS256", SHARED, VALID.replace("idp", "third")))
+                .contains("--jwt-issuer");
+        for (String wrong : List.of(
+                cognito.replace("web", "mobile"),
+                cognito.replace("client_id", "azp"),
+                cognito.replace("}", ",'aud':'api'}"))) {
+            assertThat(answer(verifier, "HS256", SHARED, wrong)).as(wrong).contains("--jwt-audience");
+        }
+        assertThat(answer(TokenVerifier.ofSecret(SECRET, null, null), "HS256", SHARED, VALID))
+                .contains("--jwt-audience");
+    }
+
+    @Test
+    void aProviderSignsOnlyForItselfAndMayPublishCertificates() throws Exception {
+        PublicJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+        Pem firebase = Certificates.authority("firebase", Instant.now());
+        Path certificates = Files.writeString(
+                folder.resolve("x509.json"), Json.mapper().writeValueAsString(Map.of("k1", firebase.certificates())));
+        TokenVerifier verifier = TokenVerifier.ofKeys(
+                List.of(publish(key), certificates.toString()), List.of("idp", "firebase"), List.of("shop"));
+        String ofFirebase = VALID.replace("idp", "firebase");
+        assertThat(answer(verifier, "ES256", key.getPrivateKey(), VALID)).isEqualTo("ann");
+        assertThat(answer(verifier, "ES256", firebase.key(), ofFirebase)).isEqualTo("ann");
+        assertThat(answer(verifier, "ES256", key.getPrivateKey(), ofFirebase)).contains("not signed");
+        assertThatThrownBy(() -> TokenVerifier.ofKeys(List.of("a", "b"), List.of("idp"), List.of("shop")))
+                .hasMessageContaining("its own --jwt-issuer");
+    }
+
+    @Test
+    @Timeout(60)
+    void claimsExpireWhenTheirKeyIsWithdrawn() throws Exception {
+        AtomicLong nanos = new AtomicLong();
+        PublicJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+        Claims claims = TokenVerifier.ofKeys(List.of(publish(key)), List.of(), List.of("shop"), nanos::get)
+                .verify(signature("ES256", key.getPrivateKey(), VALID).getCompactSerialization());
+        publish(EcJwkGenerator.generateJwk(EllipticCurves.P256));
+        assertThat(claims.hasExpired()).isFalse();
+        nanos.addAndGet(PublicKeys.MAX_AGE.toNanos());
+        while (!claims.hasExpired()) {
+            assertThat(Thread.interrupted())
+                    .as("the key set was not read again")
+                    .isFalse();
+        }
+    }
+
     private String publish(PublicJsonWebKey key) throws IOException {
         return Files.writeString(folder.resolve("keys.json"), new JsonWebKeySet(key).toJson())
                 .toString();
@@ -83,13 +141,16 @@ class TokenVerifierTest {
     @Test
     void aPublicKeyIsNoSecret() throws Exception {
         PublicJsonWebKey key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
-        TokenVerifier verifier = TokenVerifier.ofKeys(publish(key), null, "shop");
+        TokenVerifier verifier = TokenVerifier.ofKeys(List.of(publish(key)), List.of(), List.of("shop"));
         assertThat(answer(verifier, "ES256", key.getPrivateKey(), VALID)).isEqualTo("ann");
         assertThat(answer(verifier, "HS256", new HmacKey(key.getPublicKey().getEncoded()), VALID))
                 .contains("not signed");
         Path broken = Files.writeString(folder.resolve("broken.json"), "<html>");
         assertThatThrownBy(() -> answer(
-                        TokenVerifier.ofKeys(broken.toString(), null, "shop"), "ES256", key.getPrivateKey(), VALID))
+                        TokenVerifier.ofKeys(List.of(broken.toString()), List.of(), List.of("shop")),
+                        "ES256",
+                        key.getPrivateKey(),
+                        VALID))
                 .hasMessageContaining("cannot be read");
     }
 

@@ -5,10 +5,13 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.serve.http.BrowserAccess;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -21,20 +24,30 @@ final class TokenOptions {
     private @Nullable String secret;
 
     @Option(
+            names = "--jwt-previous-secret",
+            paramLabel = "SECRET",
+            description = "Also accept tokens with this secret, while --jwt-secret replaces it.")
+    private @Nullable String previousSecret;
+
+    @Option(
             names = "--jwt-keys",
             paramLabel = "URL",
             description =
-                    "Accept JSON Web Tokens that are signed with a key of this key set: a URL, or the path of a file.")
-    private @Nullable String keys;
+                    "Accept JSON Web Tokens that are signed with a key of this key set: a URL, or the path of a file. Repeat it for each issuer.")
+    private List<String> keys = new ArrayList<>();
 
-    @Option(names = "--jwt-issuer", paramLabel = "ISSUER", description = "The claim iss that a token must have.")
-    private @Nullable String issuer;
+    @Option(
+            names = "--jwt-issuer",
+            paramLabel = "ISSUER",
+            description = "The claim iss that a token must have. Repeat it for several.")
+    private List<String> issuers = new ArrayList<>();
 
     @Option(
             names = "--jwt-audience",
             paramLabel = "AUDIENCE",
-            description = "The claim aud that a token must have. Required with --jwt-keys.")
-    private @Nullable String audience;
+            description =
+                    "The claim aud that a token must have, or without aud its client_id. Repeat it for several. Required with --jwt-keys.")
+    private List<String> audiences = new ArrayList<>();
 
     @Option(names = "--jwt-sql", description = "Let holders of tokens run queries with POST /api/sql.")
     private boolean allowsSql;
@@ -50,19 +63,26 @@ final class TokenOptions {
     @Nullable
     BrowserAccess access() {
         TokenVerifier tokens;
-        if (secret != null && keys != null) {
+        if (secret != null && !keys.isEmpty()) {
             throw usage(
                     "--jwt-secret and --jwt-keys cannot be combined",
                     "Use the one that the issuer of your tokens signs with.");
         } else if (secret != null) {
-            tokens = TokenVerifier.ofSecret(Secrets.resolve(secret), issuer, audience);
-        } else if (keys != null && audience != null) {
-            tokens = TokenVerifier.ofKeys(keys, issuer, audience);
-        } else if (keys != null) {
+            tokens = TokenVerifier.ofSecrets(
+                    Stream.concat(Stream.of(secret), Stream.ofNullable(previousSecret))
+                            .map(Secrets::resolve)
+                            .toList(),
+                    issuers,
+                    audiences);
+        } else if (previousSecret != null) {
+            throw usage("--jwt-previous-secret needs --jwt-secret", "Give the new secret there.");
+        } else if (!keys.isEmpty() && !audiences.isEmpty()) {
+            tokens = TokenVerifier.ofKeys(keys, issuers, audiences);
+        } else if (!keys.isEmpty()) {
             throw usage(
                     "--jwt-keys needs --jwt-audience",
                     "Without it, a token that the provider issued for another application would pass.");
-        } else if (issuer != null || audience != null || allowsSql || !origins.isEmpty()) {
+        } else if (!issuers.isEmpty() || !audiences.isEmpty() || allowsSql || !origins.isEmpty()) {
             throw usage(
                     "--allow-origin and the options of tokens need --jwt-secret or --jwt-keys",
                     "Pages of other origins always need a token.");

@@ -35,6 +35,8 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  * HTTP from this machine and HTTPS from anywhere.
  */
 public final class HttpListener implements AutoCloseable {
+    /** For the request line and the headers. A token that lists its groups can have tens of kilobytes. */
+    static final int MAX_HEADER_BYTES = 64 << 10;
 
     private static final String CONTENT_POLICY =
             "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
@@ -175,7 +177,10 @@ public final class HttpListener implements AutoCloseable {
         pool.setName(name);
         pool.setDaemon(true);
         config.jetty.threadPool = pool;
-        config.jetty.modifyServer(server -> server.setStopTimeout(1000));
+        config.jetty.modifyServer(server -> {
+            server.setStopTimeout(1000);
+            server.setErrorHandler(new MalformedRequests());
+        });
         config.jetty.addConnector(this::connector);
     }
 
@@ -183,6 +188,7 @@ public final class HttpListener implements AutoCloseable {
         // Names may hold slashes and dots, which arrive encoded.
         http.setUriCompliance(UriCompliance.RFC3986);
         http.setSendServerVersion(false);
+        http.setRequestHeaderSize(MAX_HEADER_BYTES);
         HttpConnectionFactory plain = new HttpConnectionFactory(http);
         Access access = address.access();
         ServerConnector connector = access == null

@@ -193,7 +193,12 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
     private void fill() throws IOException {
         int waiting = queue.size(); // these were made before the rights are checked
         if (hasExpired()) {
-            end("expired", "The token has expired.", "Connect again with a new one.");
+            Claims claims = request.claims();
+            boolean isWithdrawn = claims != null && claims.isKeyWithdrawn().getAsBoolean();
+            end(
+                    "expired",
+                    isWithdrawn ? "The token's key has been withdrawn." : "The token has expired.",
+                    "Connect again with a new one.");
         } else if (!policies.equals(request.rights().get().policiesOf(table.descriptor()))) {
             end("dropped", "This client's rights to the table have changed.", "Connect again with ?snapshot=true.");
         } else if (start != null) {
