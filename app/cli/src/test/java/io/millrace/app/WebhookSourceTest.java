@@ -8,10 +8,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +110,68 @@ class WebhookSourceTest {
             up.awaitRows("takings", "eur 4250 2023-11-14T22:13:20Z");
             checkOtherTables(up);
         }
+    }
+
+    @Test
+    void aTableReceivesWithoutAReaderWhatProvidersSendByDefault() throws Exception {
+        String svixKey = "a key of the test";
+        String tables = """
+                CREATE TABLE issues (action STRING) WITH ('connector' = 'webhook', 'route' = 'issues', 'signature' = 'github', 'secret' = 'octo');
+                CREATE TABLE signups (action STRING)
+                WITH ('connector' = 'webhook', 'route' = 'clerk', 'signature' = 'standard', 'secret' = 'whsec_%s', 'max-body-size' = '1 kb');
+                """.formatted(Base64.getEncoder().encodeToString(svixKey.getBytes(StandardCharsets.UTF_8)));
+        Files.writeString(folder.resolve("hooks.sql"), tables);
+        try (RunningFolder up = new RunningFolder(folder, 0)) {
+            RunningFolder.until("the route is open", () -> github(up, "1", "payload=%7B%22action%22%3A+%22a+form%22%7D")
+                    .startsWith("200"));
+            assertThat(github(up, "2", "{\"action\": \"large\", \"body\": \"" + "x".repeat(3 << 20) + "\"}"))
+                    .startsWith("200");
+            String body = "{\"action\": \"svix\"}";
+            String time = Long.toString(Instant.now().getEpochSecond());
+            String signature = Base64.getEncoder().encodeToString(Signatures.hmac(svixKey, "m1." + time + "." + body));
+            String[] svix = {"svix-id", "m1", "svix-timestamp", time, "svix-signature", "v1," + signature};
+            RunningFolder.until(
+                    "the route is open",
+                    () -> post(up, "clerk", body, svix).get().startsWith("200"));
+            assertThat(post(up, "clerk", " ".repeat(1025), svix).get()).startsWith("413");
+            assertThat(post(up, "unknown", body, svix).get()).startsWith("503");
+            assertThat(up.text("/metrics"))
+                    .contains(
+                            "millrace_webhook_refusals_total{route=\"clerk\",status=\"413\"} 1",
+                            "millrace_webhook_refusals_total{route=\"\",status=\"503\"}",
+                            "millrace_webhook_consecutive_refusals{route=\"clerk\"} 1");
+            Files.writeString(
+                    folder.resolve("actions.sql"),
+                    "CREATE MATERIALIZED VIEW actions AS SELECT action FROM issues UNION SELECT action FROM signups;");
+            up.awaitRows("actions", "a form", "large", "svix");
+            up.command("stop", "actions");
+            assertThat(github(up, "3", "{\"action\": \"while stopped\"}")).startsWith("200");
+            up.command("start", "actions");
+            up.awaitRows("actions", "a form", "large", "svix", "while stopped");
+            Files.delete(folder.resolve("actions.sql"));
+            Files.delete(folder.resolve("hooks.sql"));
+            RunningFolder.until(
+                    "the route is closed", () -> !up.text("/metrics").contains("consecutive_refusals{"));
+            assertThat(post(up, "clerk", body, "Cookie", "c".repeat(70_000)).get())
+                    .startsWith("431")
+                    .contains("\"headers_too_large\"");
+        }
+    }
+
+    private String github(RunningFolder up, String id, String body) throws Exception {
+        return post(
+                        up,
+                        "issues",
+                        body,
+                        "Content-Type",
+                        "application/x-www-form-urlencoded",
+                        "Cookie",
+                        "c".repeat(30_000),
+                        "X-GitHub-Delivery",
+                        id,
+                        "X-Hub-Signature-256",
+                        "sha256=" + HexFormat.of().formatHex(Signatures.hmac("octo", body)))
+                .get();
     }
 
     private void checkOtherTables(RunningFolder up) throws Exception {

@@ -10,7 +10,11 @@ public final class ProcessGauges {
     private static final List<Registration> REGISTERED = new CopyOnWriteArrayList<>();
 
     /** One value of a metric, which is named with dots, as in {@code millrace.cdc.retained.wal.bytes}. */
-    public record Gauge(String name, String help, Map<String, String> tags, long value) {}
+    public record Gauge(String name, String help, Map<String, String> tags, long value, boolean isCounter) {
+        public Gauge(String name, String help, Map<String, String> tags, long value) {
+            this(name, help, tags, value, false);
+        }
+    }
 
     /** Its gauges are reported until it is closed. */
     public static final class Registration implements AutoCloseable {

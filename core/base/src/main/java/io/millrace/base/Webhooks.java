@@ -1,6 +1,7 @@
 package io.millrace.base;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +58,19 @@ public final class Webhooks {
 
     public static void unregister(String route) {
         var unused = ROUTES.put(route, new CompletableFuture<>());
+    }
+
+    /** Whether a table has received this route since the process started. */
+    public static boolean isKnown(String route) {
+        return ROUTES.containsKey(route);
+    }
+
+    /** Those that have a receiver now. */
+    public static List<String> openRoutes() {
+        return ROUTES.entrySet().stream()
+                .filter(route -> route.getValue().isDone())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Waits for a receiver that is being restarted, as in an edit, but not for a route that never had one. */

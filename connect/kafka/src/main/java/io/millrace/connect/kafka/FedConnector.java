@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions;
@@ -240,6 +241,33 @@ public abstract class FedConnector implements KafkaBackedConnector {
         TableDefinition ofTopic =
                 tableOfTopic(table, fed, topic, client(options).bootstrapServers());
         return connectorOfTopic(fed).reread(ofTopic, coverage, needsVersions);
+    }
+
+    /** Whether the feed of a table with these options has to run even if no pipeline reads it, because its source keeps no events. */
+    public boolean receivesUnread(Predicate<String> hasOption) {
+        return false;
+    }
+
+    /** Runs a table's feed until the result is run. While a pipeline reads the table, the feed has that pipeline's options. */
+    public final Runnable receive(TableDefinition table) throws InterruptedException {
+        TableOptions options = new TableOptions(table);
+        FeedTable fed = read(options);
+        ClientProperties properties = client(options);
+        List<FedSource.Part> parts = feeds(table, properties, true, null).stream()
+                .map(feed -> part(feed, table, fed, null, properties))
+                .toList();
+        List<Runnable> ends = new ArrayList<>();
+        for (FedSource.Part part : parts) {
+            part.subscription().yieldToPipelines();
+            part.presence().announce();
+            RunningFeed running = RunningFeed.take(
+                    RunningFeed.place(properties.bootstrapServers(), part.writer()), part.subscription());
+            ends.add(() -> {
+                running.leave(part.subscription());
+                part.presence().close();
+            });
+        }
+        return () -> ends.forEach(Runnable::run);
     }
 
     /** Whether the table is a copy of a database's, which {@link #comparison} can check. */

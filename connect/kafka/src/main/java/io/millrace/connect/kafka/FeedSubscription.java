@@ -34,6 +34,7 @@ final class FeedSubscription implements FeedReader {
     /** Like {@link #admission}, but only after the feed has checked this reader. */
     private final CountDownLatch check = new CountDownLatch(1);
 
+    private volatile boolean yields;
     private volatile @Nullable Boolean needsCheck;
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private volatile @Nullable SourceProblem warning;
@@ -64,6 +65,15 @@ final class FeedSubscription implements FeedReader {
         this.topic = topic;
         this.setup = setup;
         this.lacksColumns = lacksColumns;
+    }
+
+    /** For a subscription that only keeps the feed running: its options count last. */
+    void yieldToPipelines() {
+        yields = true;
+    }
+
+    boolean yields() {
+        return yields;
     }
 
     Setup setup() {

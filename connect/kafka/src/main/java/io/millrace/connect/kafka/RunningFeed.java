@@ -12,6 +12,7 @@ import io.millrace.dataflow.SourceProblem;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,9 +135,10 @@ final class RunningFeed {
         synchronized (RUNNING) {
             RunningFeed running = RUNNING.computeIfAbsent(place, RunningFeed::new);
             running.readers.add(reader);
-            if (running.runner == null) {
+            if (running.runner == null || running.readers.stream().anyMatch(FeedSubscription::yields)) {
                 running.chooseRunner();
-            } else if (running.runner.admitsAtOnce) {
+            }
+            if (running.runner != null && running.runner.admitsAtOnce) {
                 reader.admitUnchecked();
             }
             return running;
@@ -178,7 +180,10 @@ final class RunningFeed {
     }
 
     private List<FeedSubscription> activeReaders() {
-        return readers.stream().filter(reader -> !reader.hasFailed()).toList();
+        return readers.stream()
+                .filter(reader -> !reader.hasFailed())
+                .sorted(Comparator.comparing(FeedSubscription::yields))
+                .toList();
     }
 
     /** What it waits for, for people; null while it does not. */

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
+import org.apache.flink.configuration.MemorySize;
 
 /** Checks the signature and the timestamp of a request. Thread-safe. */
 final class RequestVerifier {
@@ -31,12 +33,13 @@ final class RequestVerifier {
     private static final ConfigOption<Duration> TOLERANCE =
             ConfigOptions.key("timestamp.tolerance").durationType().defaultValue(Duration.ofMinutes(5));
 
+    private final SignatureScheme.Preset preset;
     private final SignatureScheme scheme;
     private final List<SecretKeySpec> keys = new ArrayList<>();
     private final Duration tolerance;
 
     RequestVerifier(TableOptions options) {
-        SignatureScheme.Preset preset = options.get(SIGNATURE);
+        preset = options.get(SIGNATURE);
         scheme = SignatureScheme.of(preset, options);
         tolerance = scheme.timestamp().exists() ? options.get(TOLERANCE) : Duration.ZERO;
         for (String secret : Stream.concat(Stream.of(options.get(SECRET)), options.find(PREVIOUS_SECRET).stream())
@@ -55,6 +58,23 @@ final class RequestVerifier {
 
     SignatureScheme scheme() {
         return scheme;
+    }
+
+    /** GitHub sends up to 25 MB and does not retry, so it gets nearly the size of the largest event. */
+    MemorySize defaultMaxBodySize() {
+        return MemorySize.ofMebiBytes(preset == SignatureScheme.Preset.GITHUB ? 15 : 1);
+    }
+
+    /** The headers under the names of the scheme. Svix signs as Standard Webhooks do, but has its own prefix. */
+    Map<String, String> withStandardNames(Map<String, String> headers) {
+        if (preset != SignatureScheme.Preset.STANDARD || headers.containsKey(scheme.header())) {
+            return headers;
+        }
+        Map<String, String> renamed = new HashMap<>(headers);
+        for (String part : List.of("id", "timestamp", "signature")) {
+            Optional.ofNullable(headers.get("svix-" + part)).ifPresent(value -> renamed.put("webhook-" + part, value));
+        }
+        return renamed;
     }
 
     /** Why a request is refused; empty if it is authentic and recent. */

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -63,6 +64,11 @@ public final class WebhookConnector extends FedConnector {
     @Override
     public @Nullable String placeholder(String option) {
         return option.endsWith(RequestVerifier.SECRET.key()) ? "whsec_cGxhY2Vob2xkZXI=" : null;
+    }
+
+    @Override
+    public boolean receivesUnread(Predicate<String> hasOption) {
+        return hasOption.test(WebhookFeed.Settings.ROUTE.key());
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.millrace.connect.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.base.ProcessGauges;
 import io.millrace.base.Webhooks;
 import io.millrace.base.Webhooks.Outcome;
 import io.millrace.base.Webhooks.Status;
@@ -13,25 +12,23 @@ import io.millrace.connect.feed.FeedOutput;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
+import java.net.URLDecoder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
-import org.apache.flink.configuration.MemorySize;
+import org.apache.flink.table.factories.FactoryUtil;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the verified requests of one route. Those that wait together share a transaction. A delivery's id is the key of its event, so
@@ -41,20 +38,23 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
     static final String ID = "id";
     static final String HEADERS = "headers";
 
-    private static final Logger LOG = LoggerFactory.getLogger(WebhookFeed.class);
+    private static final String PAYLOAD = "payload=";
     private static final int MAX_WAITING = 128;
-    private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final Pattern CONFIDENTIAL = Pattern.compile("authorization|cookie|signature|token|secret|api-?key");
     private static final Outcome UNAVAILABLE =
             new Outcome(Status.UNAVAILABLE, "The table cannot store events at the moment.");
 
     private final Settings settings;
     private final BlockingQueue<Delivery> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
-    private final AtomicLong consecutiveRefusals = new AtomicLong();
-    private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
     private volatile boolean isConnected;
 
-    record Settings(String table, String route, RequestVerifier verifier, int maxBodyBytes, Duration idRetention) {
+    record Settings(
+            String table,
+            String route,
+            RequestVerifier verifier,
+            int maxBodyBytes,
+            Duration idRetention,
+            boolean isJson) {
         static final ConfigOption<String> ROUTE = SignatureScheme.text("route");
 
         static Settings read(TableOptions options) {
@@ -63,8 +63,9 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
                     .orElseThrow(() -> options.wrong(
                             "a webhook that is read needs a 'route' of letters, digits, _ and -",
                             "With 'route' = 'payments', it receives POST /webhooks/payments."));
+            RequestVerifier verifier = new RequestVerifier(options);
             long maxBytes = options.get(
-                            ConfigOptions.key("max-body-size").memoryType().defaultValue(MemorySize.ofMebiBytes(1)))
+                            ConfigOptions.key("max-body-size").memoryType().defaultValue(verifier.defaultMaxBodySize()))
                     .getBytes();
             if (maxBytes >= Limits.MAX_EVENT_BYTES) {
                 throw options.wrong(
@@ -74,9 +75,10 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
             return new Settings(
                     options.table().name(),
                     route,
-                    new RequestVerifier(options),
+                    verifier,
                     (int) maxBytes,
-                    options.get(ConfigOptions.key("id.retention").durationType().defaultValue(Duration.ofDays(7))));
+                    options.get(ConfigOptions.key("id.retention").durationType().defaultValue(Duration.ofDays(7))),
+                    options.find(FactoryUtil.FORMAT).orElse("json").endsWith("json"));
         }
     }
 
@@ -110,7 +112,6 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
 
     private void storeUntilStopped(FeedOutput output, SeenIds seen) throws InterruptedException {
         List<Delivery> batch = new ArrayList<>();
-        ProcessGauges.Registration gauge = ProcessGauges.register(this::gauges);
         try {
             while (true) {
                 batch.add(waiting.take());
@@ -129,7 +130,6 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
                 batch.clear();
             }
         } finally {
-            gauge.close();
             Webhooks.unregister(settings.route());
             isConnected = false;
             waiting.drainTo(batch);
@@ -143,20 +143,21 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
     }
 
     @Override
-    public CompletableFuture<Outcome> receive(Map<String, String> headers, byte[] body) {
+    public CompletableFuture<Outcome> receive(Map<String, String> sent, byte[] signed) {
+        Map<String, String> headers = settings.verifier().withStandardNames(sent);
         Instant now = Instant.now();
-        Optional<String> refusal = settings.verifier().refusal(headers, body, now);
+        Optional<String> refusal = settings.verifier().refusal(headers, signed, now);
         if (refusal.isPresent()) {
             return refuse(Status.UNSIGNED, refusal.get());
         }
         SignatureScheme scheme = settings.verifier().scheme();
+        byte[] body = payload(headers, signed);
         String id = scheme.id().of(headers, body);
         if (scheme.id().exists() && id.isEmpty()) {
             return refuse(Status.MALFORMED, "The request has no " + scheme.id().description() + ".");
         }
-        consecutiveRefusals.set(0);
         Map<String, String> metadata = new HashMap<>(id.isEmpty() ? Map.of() : Map.of(ID, id));
-        headers.forEach((name, value) -> {
+        sent.forEach((name, value) -> {
             if (!name.equalsIgnoreCase(scheme.header())
                     && !CONFIDENTIAL.matcher(name).find()) {
                 metadata.put(HEADERS + "." + name, value);
@@ -171,21 +172,25 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
         return delivery.outcome();
     }
 
-    private List<ProcessGauges.Gauge> gauges() {
-        return List.of(new ProcessGauges.Gauge(
-                "millrace.webhook.consecutive.refusals",
-                "Requests that a webhook source has refused since its last valid one",
-                Map.of("route", settings.route()),
-                consecutiveRefusals.get()));
+    /** GitHub's default is a form whose only field has the JSON. The signature covers the form. */
+    private byte[] payload(Map<String, String> headers, byte[] body) {
+        boolean isForm = settings.isJson()
+                && headers.getOrDefault("content-type", "")
+                        .toLowerCase(Locale.ROOT)
+                        .startsWith("application/x-www-form-urlencoded");
+        String form = isForm ? new String(body, UTF_8) : "";
+        if (!form.startsWith(PAYLOAD)) {
+            return body;
+        }
+        try {
+            return URLDecoder.decode(form.substring(PAYLOAD.length()).split("&", 2)[0], UTF_8)
+                    .getBytes(UTF_8);
+        } catch (IllegalArgumentException e) {
+            return body; // which becomes a dead letter
+        }
     }
 
-    /** Anybody can cause this, so it is logged once a minute, and does not affect the pipeline's health. */
-    private CompletableFuture<Outcome> refuse(Status status, String reason) {
-        consecutiveRefusals.incrementAndGet();
-        if (System.nanoTime() - warnedNanos >= WARNING_NANOS) {
-            warnedNanos = System.nanoTime();
-            LOG.warn("Table {} has refused a webhook. {}", settings.table(), reason);
-        }
+    private static CompletableFuture<Outcome> refuse(Status status, String reason) {
         return CompletableFuture.completedFuture(new Outcome(status, reason));
     }
 

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.TableException;
 import org.apache.flink.table.api.ValidationException;
@@ -115,6 +116,16 @@ public final class TableTraits {
     /** Whether the table is read through a feed, which copies its events into Kafka first. */
     public boolean isFed(PlannedTable table) {
         return connector(table) instanceof FedConnector;
+    }
+
+    /** See {@link FedConnector#receivesUnread}. */
+    public boolean receivesUnread(String connector, Predicate<String> hasOption) {
+        return connectors().find(connector) instanceof FedConnector fed && fed.receivesUnread(hasOption);
+    }
+
+    /** See {@link FedConnector#receive}. */
+    public Runnable receive(PlannedTable table, String bootstrapServers) throws InterruptedException {
+        return ((FedConnector) Objects.requireNonNull(connector(table))).receive(connected(table, bootstrapServers));
     }
 
     /** Whether the table is a copy of a database's. */

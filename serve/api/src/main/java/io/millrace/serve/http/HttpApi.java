@@ -38,6 +38,7 @@ public final class HttpApi implements AutoCloseable {
     private final StreamSlots slots;
     private final ChangeStreams streams;
     private final HttpServer server;
+    private final WebhookRefusals webhookRefusals = new WebhookRefusals();
     private final List<Route> routes;
 
     /** What the routes read and write. */
@@ -73,7 +74,7 @@ public final class HttpApi implements AutoCloseable {
         this.streams = new ChangeStreams(parts.tables(), limits);
         this.routes =
                 routes(parts, limits, new TopicRights(address.access(), parts.acls(), parts.tables(), parts.sampler()));
-        this.server = HttpServer.start(address, pages + WebhookRoutes.MAX_REQUESTS, routes);
+        this.server = HttpServer.start(address, pages + WebhookRoutes.MAX_REQUESTS, routes, webhookRefusals::refused);
         Webhooks.addServer(server);
     }
 
@@ -95,6 +96,7 @@ public final class HttpApi implements AutoCloseable {
     @Override
     public void close() {
         Webhooks.removeServer(server);
+        webhookRefusals.close();
         streams.close();
         slots.close();
         server.close();
@@ -110,7 +112,7 @@ public final class HttpApi implements AutoCloseable {
         List<Route> routes = new ArrayList<>(tables.routes());
         routes.addAll(new SqlRoutes(parts.sql(), rights, downloads).routes());
         routes.addAll(new FeatureRoutes(tables).routes());
-        routes.addAll(new WebhookRoutes().routes());
+        routes.addAll(new WebhookRoutes(webhookRefusals).routes());
         routes.addAll(new TopicRoutes(parts.writer(), rights, limits.maxBodyBytes(), limits.maxEventBytes()).routes());
         routes.addAll(new PipelineRoutes(parts.sampler(), parts.follower(), parts.deadLetters(), rights, metrics(parts))
                 .routes());

@@ -8,6 +8,7 @@ import io.millrace.serve.log.LogUnavailableException;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.QueryException;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,35 +24,43 @@ final class HttpServer implements AutoCloseable {
         this.javalin = javalin;
     }
 
-    /** @param waiting how many requests may hold a thread for long */
-    static HttpServer start(HttpAddress address, int waiting, List<Route> routes) {
+    /**
+     * @param waiting how many requests may hold a thread for long
+     * @param onError gets the path and the error of each request that has one
+     */
+    static HttpServer start(
+            HttpAddress address, int waiting, List<Route> routes, BiConsumer<String, ApiException> onError) {
         HttpListener listener = HttpListener.bind(address, "The page");
         Javalin javalin = listener.createServer("millrace-serve-http", waiting + 32, Rights::ofPage);
+        BiConsumer<Context, ApiException> answer = (context, error) -> {
+            onError.accept(context.path(), error);
+            answer(context, error);
+        };
         for (Route route : routes) {
             HttpListener.addRoute(javalin, route.method(), route.path(), route.handler());
         }
-        javalin.exception(ApiException.class, (e, context) -> answer(context, e));
+        javalin.exception(ApiException.class, (e, context) -> answer.accept(context, e));
         javalin.exception(
                 UnreadableRowsException.class,
-                (e, context) -> answer(
+                (e, context) -> answer.accept(
                         context, new ApiException(503, "read_unavailable", e.getMessage(), String.valueOf(e.hint()))));
         javalin.exception(
                 QueryException.class,
-                (e, context) -> answer(
+                (e, context) -> answer.accept(
                         context, new ApiException(400, "malformed_query", String.valueOf(e.getMessage()), e.hint())));
         javalin.exception(
                 LogUnavailableException.class,
-                (e, context) -> answer(
+                (e, context) -> answer.accept(
                         context,
                         new ApiException(
                                 503,
                                 "log_unavailable",
                                 String.valueOf(e.getMessage()),
                                 "Check that the broker runs, then try again.")));
-        javalin.exception(HttpResponseException.class, (e, context) -> answer(context, refused(context, e)));
+        javalin.exception(HttpResponseException.class, (e, context) -> answer.accept(context, refused(context, e)));
         javalin.exception(Exception.class, (e, context) -> {
             LOG.error("Request failed: {} {}", context.method(), context.path(), e);
-            answer(
+            answer.accept(
                     context,
                     new ApiException(
                             500, "internal", "The server failed on this request.", "The server's log says why."));

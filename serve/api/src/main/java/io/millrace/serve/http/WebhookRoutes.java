@@ -21,10 +21,21 @@ final class WebhookRoutes {
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(5);
     private static final long STORE_SECONDS = 20;
 
+    /** A body is in memory before its signature is checked, so the larger ones share a budget. */
+    private static final int SMALL_BODY_BYTES = 1 << 20;
+
+    private static final int LARGE_BODIES_BYTES = 64 << 20;
+
     private final Semaphore requests = new Semaphore(MAX_REQUESTS);
+    private final Semaphore largeBytes = new Semaphore(LARGE_BODIES_BYTES);
+    private final WebhookRefusals refusals;
+
+    WebhookRoutes(WebhookRefusals refusals) {
+        this.refusals = refusals;
+    }
 
     List<Route> routes() {
-        return List.of(Route.post("/webhooks/{route}", this::limited));
+        return List.of(Route.post(WebhookRefusals.PATH + "{route}", this::limited));
     }
 
     private void limited(Context context) throws IOException {
@@ -43,11 +54,26 @@ final class WebhookRoutes {
         }
     }
 
-    private static void receive(Context context, String route)
+    private void receive(Context context, String route)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         Webhooks.Receiver receiver = Webhooks.find(route, RESTART_TIMEOUT)
-                .orElseThrow(() ->
-                        unavailable(context, "No running pipeline reads a table with the route '" + route + "'."));
+                .orElseThrow(() -> unavailable(context, "No table receives the route '" + route + "'."));
+        long length = context.req().getContentLengthLong();
+        int size = length < 0 ? receiver.maxBodyBytes() : length > receiver.maxBodyBytes() ? 0 : (int) length;
+        int reserved = size > SMALL_BODY_BYTES ? size : 0;
+        if (!largeBytes.tryAcquire(reserved, RESTART_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw unavailable(context, "Too many large requests are waiting.");
+        }
+        try {
+            store(context, receiver);
+        } finally {
+            largeBytes.release(reserved);
+        }
+        refusals.accepted(route);
+    }
+
+    private static void store(Context context, Webhooks.Receiver receiver)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
         Map<String, String> headers = new HashMap<>();
         context.headerMap().forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
         Webhooks.Outcome outcome = receiver.receive(headers, TopicRoutes.readBody(context, receiver.maxBodyBytes()))

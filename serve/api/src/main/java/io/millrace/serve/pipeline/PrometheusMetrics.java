@@ -99,7 +99,11 @@ public final class PrometheusMetrics {
         for (Map.Entry<String, String> tag : gauge.tags().entrySet()) {
             tags = tags.and(tag.getKey(), tag.getValue());
         }
-        gauge(gauge.name(), gauge.help(), tags, (double) gauge.value());
+        if (gauge.isCounter()) {
+            counter(gauge.name(), gauge.help(), tags, gauge.value());
+        } else {
+            gauge(gauge.name(), gauge.help(), tags, (double) gauge.value());
+        }
     }
 
     private void recordPipeline(PipelineView view) {
