@@ -96,8 +96,8 @@ interface Catalog extends AutoCloseable {
     /** Stops the log from carrying the changes of tables that none of the other selections has. */
     void unpublish(Selection selection, List<Selection> others) throws SQLException;
 
-    /** Removes the {@link #resources}. */
-    void removeResources() throws SQLException, InterruptedException;
+    /** Removes the {@link #resources}. False if another stream has taken them over, as after the database's address was edited. */
+    boolean removeResources() throws SQLException, InterruptedException;
 
     /** Settings of Debezium that depend on the database, and on the tables that it copies. */
     Map<String, String> settings(List<SourceTable> copied);

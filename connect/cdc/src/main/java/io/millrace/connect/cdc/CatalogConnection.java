@@ -18,7 +18,11 @@ final class CatalogConnection implements AutoCloseable {
     /** A database that does not answer for this long counts as unavailable. */
     static final int TIMEOUT_MILLIS = 30_000;
 
+    /** It lasts until the end of the query's transaction, so nothing stays on a session that a pooler shares with an application. */
+    private static final String WITHOUT_JIT = "SELECT set_config('jit', 'off', true); ";
+
     private final Connection connection;
+    private boolean avoidsJit;
 
     /** The values of a row as text, by their labels in lower case. */
     record Row(Map<String, String> values) {
@@ -51,12 +55,20 @@ final class CatalogConnection implements AutoCloseable {
         }
     }
 
+    /** For PostgreSQL, whose planner overestimates recursive queries of the catalog, and would compile them each time. */
+    void avoidJit() {
+        avoidsJit = true;
+    }
+
     List<Row> rows(String sql, String... parameters) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(sql)) {
+        try (PreparedStatement query = connection.prepareStatement(avoidsJit ? WITHOUT_JIT + sql : sql)) {
             for (int i = 0; i < parameters.length; i++) {
                 query.setString(i + 1, parameters[i]);
             }
-            try (ResultSet result = query.executeQuery()) {
+            if (!query.execute() || (avoidsJit && !query.getMoreResults())) {
+                throw new SQLException("The statement has no rows: " + sql);
+            }
+            try (ResultSet result = query.getResultSet()) {
                 List<Row> rows = new ArrayList<>();
                 while (result.next()) {
                     rows.add(row(result));

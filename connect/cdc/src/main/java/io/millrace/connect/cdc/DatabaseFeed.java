@@ -104,9 +104,10 @@ final class DatabaseFeed implements Feed {
         if (names != null) {
             try (Catalog catalog = new Database(connector.find(config), config, dialect).connect(names)) {
                 var unused = catalog.refresh();
-                catalog.removeResources();
-                Optional.ofNullable(catalog.resources())
-                        .ifPresent(removed -> LOG.warn("No table needs {} any more, so it was removed.", removed));
+                if (catalog.removeResources()) {
+                    Optional.ofNullable(catalog.resources())
+                            .ifPresent(removed -> LOG.warn("No table needs {} any more, so it was removed.", removed));
+                }
             }
         }
     }

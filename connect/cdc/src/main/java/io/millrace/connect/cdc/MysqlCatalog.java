@@ -474,7 +474,9 @@ final class MysqlCatalog implements Catalog {
     public void unpublish(Selection selection, List<Selection> others) {}
 
     @Override
-    public void removeResources() {}
+    public boolean removeResources() {
+        return true;
+    }
 
     /** The log has all tables, and the lock at the start of a copy waits for commits that are under way. */
     @Override

@@ -10,6 +10,7 @@ import io.millrace.connect.feed.SchemaSource;
 import io.millrace.dataflow.TableDefinition;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -32,11 +33,15 @@ import org.postgresql.Driver;
 /** The catalog of PostgreSQL, with the feed's publication and replication slot. */
 final class PostgresCatalog implements Catalog {
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
+    /** A pooler refuses the parameter {@code replication}, or ignores it, so that a replication command is a syntax error. */
+    private static final Set<String> NOT_A_WAL_SENDER = Set.of("08P01", "0A000", "42601");
+
     private static final String INTERVALS = "interval.handling.mode";
     private static final String SERVER = """
             SELECT current_setting('wal_level') AS wal_level, current_setting('server_version_num') AS version,
                    current_setting('max_replication_slots') AS max_slots, quote_ident(current_user) AS sql_user,
-                   has_database_privilege(current_database(), 'CREATE') AS can_create,
+                   has_database_privilege(current_database(), 'CREATE') AS can_create, pg_is_in_recovery() AS is_standby,
                    (SELECT rolsuper OR rolreplication FROM pg_roles WHERE rolname = current_user) AS can_replicate""";
 
     /** The transactions that hold a lock for writing on one of some tables, or on one of their partitions. */
@@ -71,6 +76,7 @@ final class PostgresCatalog implements Catalog {
     private final CatalogConnection connection;
     private @Nullable ReplicationSlot slot;
     private boolean isLogCompared;
+    private boolean hasReplicated;
 
     // As of the last refresh.
     private Row server = new Row(Map.of());
@@ -86,11 +92,13 @@ final class PostgresCatalog implements Catalog {
     PostgresCatalog(Map<String, String> config) throws SQLException {
         this.config = new HashMap<>(config);
         this.connection = connect(config);
+        connection.avoidJit();
     }
 
-    /** The server infers the types of parameters, so that a key of any type can be given as text. */
+    /** The server infers the types of parameters, so that a key of any type can be given as text. It keeps no prepared statements, which would outlive this client behind a pooler. */
     static CatalogConnection connect(Map<String, String> config) throws SQLException {
-        return new CatalogConnection(connect(config, Map.of("stringtype", "unspecified", "binaryTransfer", "false")));
+        return new CatalogConnection(connect(
+                config, Map.of("stringtype", "unspecified", "binaryTransfer", "false", "prepareThreshold", "0")));
     }
 
     /** With the same login and TLS settings as Debezium's connections. */
@@ -168,16 +176,12 @@ final class PostgresCatalog implements Catalog {
     }
 
     List<Finding> checkSettings() throws SQLException {
-        if (server.values().isEmpty()) {
-            // The planner overestimates the recursive queries, and would compile them at each inspection.
-            connection.execute("SET jit = off");
-        }
         server = connection.only(SERVER);
         List<Finding> findings = new ArrayList<>();
         if (!server.text("wal_level").equals("logical")) {
             findings.add(Finding.inDatabase(
                     "wal_level is " + server.text("wal_level") + ", so the log does not have the rows",
-                    "Run: ALTER SYSTEM SET wal_level = logical; and restart PostgreSQL."));
+                    PostgresHost.of(connection).enableLogicalDecoding()));
         }
         return findings;
     }
@@ -220,6 +224,9 @@ final class PostgresCatalog implements Catalog {
         Map<String, String> settings = new HashMap<>(Map.of(INTERVALS, config.getOrDefault(INTERVALS, "string")));
         if (Publication.isManaged(config)) {
             settings.put("publication.autocreate.mode", "disabled");
+        }
+        if (server.number("version") >= 170_000 && !server.is("is_standby")) {
+            settings.put("slot.failover", config.getOrDefault("slot.failover", "true"));
         }
         Map<String, Set<String>> asText = printedColumns();
         settings.put(
@@ -271,27 +278,36 @@ final class PostgresCatalog implements Catalog {
         return checkReplication();
     }
 
+    /** Only an attempt is conclusive: hosted services grant replication through roles of their own, and most poolers cannot pass it on. */
     List<Finding> checkReplication() throws SQLException {
-        // Hosted services grant replication through roles of their own, so only an attempt is conclusive.
-        if (!server.is("can_replicate")) {
-            try {
-                connect(
-                                config,
-                                Map.of(
-                                        "replication",
-                                        "database",
-                                        "assumeMinServerVersion",
-                                        "10",
-                                        "preferQueryMode",
-                                        "simple"))
-                        .close();
-            } catch (SQLException e) {
-                if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
-                    throw e;
-                }
+        if (hasReplicated) {
+            return List.of();
+        }
+        try (Connection log = connect(
+                        config,
+                        Map.of(
+                                "replication",
+                                "database",
+                                "assumeMinServerVersion",
+                                "10",
+                                "preferQueryMode",
+                                "simple"));
+                Statement probe = log.createStatement()) {
+            probe.execute("IDENTIFY_SYSTEM");
+            hasReplicated = true;
+        } catch (SQLException e) {
+            if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 return List.of(Finding.inDatabase(
                         "user " + server.text("sql_user") + " may not read the log",
-                        "Run: ALTER ROLE " + server.text("sql_user") + " REPLICATION;"));
+                        PostgresHost.of(connection).allowReplication(server.text("sql_user"))));
+            } else if (NOT_A_WAL_SENDER.contains(String.valueOf(e.getSQLState()))) {
+                return List.of(
+                        Finding.inDatabase(
+                                ReplicationSlot.server(config)
+                                        + " takes queries but no replication connections, as a connection pooler does",
+                                "Use the host and port of the database itself, which hosted services call the direct connection."));
+            } else if (!server.is("can_replicate")) {
+                throw e;
             }
         }
         return List.of();
@@ -389,10 +405,14 @@ final class PostgresCatalog implements Catalog {
     }
 
     @Override
-    public void removeResources() throws SQLException, InterruptedException {
-        var unused = slot().awaitRelease(); // if it is still in use, the server says so
+    public boolean removeResources() throws SQLException, InterruptedException {
+        var unused = slot().awaitRelease(); // if another program still uses it, the server says so
+        if (slot().hasOtherStream()) {
+            return false;
+        }
         slot().drop();
         publication().drop();
+        return true;
     }
 
     @Override

@@ -72,8 +72,11 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
 
     @Override
     public Optional<Map<String, String>> serverOptions(URI url) {
-        Map<String, String> parameters = Stream.of("sslmode", "sslrootcert", "sslcert", "sslkey")
-                .collect(Collectors.toMap(name -> name, name -> "debezium.database." + name));
+        Map<String, String> parameters = new HashMap<>(Map.of(
+                "channel_binding", "debezium.database.channelBinding",
+                "connect_timeout", "debezium.database.connectTimeout"));
+        Stream.of("sslmode", "sslrootcert", "sslcert", "sslkey", "options")
+                .forEach(name -> parameters.put(name, "debezium.database." + name));
         return String.valueOf(url.getScheme()).matches("postgres(ql)?")
                 ? Optional.of(DatabaseUrl.options(url, identifier(), PORT.defaultValue(), parameters))
                 : Optional.empty();

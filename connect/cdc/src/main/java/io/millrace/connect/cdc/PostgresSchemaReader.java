@@ -86,7 +86,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
             SELECT current_setting('server_version_num') AS version, has_database_privilege(current_database(), 'CREATE') AS can_create,
               'a' < 'B' AS is_linguistic, EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = ?) AS has_slot,
               current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots) AS max_replication_slots,
-              current_setting('max_wal_senders')::int - (SELECT count(*) FROM pg_stat_replication) AS max_wal_senders""";
+              current_setting('max_wal_senders')::int - (SELECT count(*) FROM pg_stat_replication) AS max_wal_senders,
+              current_setting('max_replication_slots') AS all_max_replication_slots, current_setting('max_wal_senders') AS all_max_wal_senders""";
 
     private static final long OLDEST_VERSION = 130_000;
     private static final Pattern CALL = Pattern.compile("\"?([\\w$]+)\"?\\s*\\(");
@@ -238,7 +239,7 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
             if (!server.is("has_slot") && server.number(setting) < 1) {
                 findings.add(Finding.inDatabase(
                         setting + " leaves no room for another reader of the log",
-                        "Raise it with ALTER SYSTEM, and restart PostgreSQL."));
+                        PostgresHost.of(connection).change(setting + " = " + (server.number("all_" + setting) + 10))));
             }
         }
         findings.addAll(server.number("max_wal_senders") < 1 ? List.of() : catalog.checkReplication());
@@ -256,7 +257,6 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
 
     @Override
     public List<Catalog.Inspection> inspect(List<Selection> selections) throws SQLException {
-        connection.execute("SET jit = off");
         Row server = server();
         List<Row> relations = connection.rows(PostgresTables.RELATIONS);
         List<PostgresTables> all = new ArrayList<>();

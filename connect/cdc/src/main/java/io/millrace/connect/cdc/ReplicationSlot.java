@@ -126,9 +126,11 @@ final class ReplicationSlot implements AutoCloseable {
                     ErrorCode.EXHAUSTED,
                     "all " + maxSlots + " replication slots of PostgreSQL at " + server
                             + " are taken, and each database that is read needs one",
-                    "Drop an unused one with SELECT pg_drop_replication_slot('...'); or run: ALTER SYSTEM SET"
-                            + " max_replication_slots = " + (maxSlots + 10) + "; ALTER SYSTEM SET max_wal_senders = "
-                            + (maxSlots + 10) + "; and restart PostgreSQL."));
+                    "Drop an unused one with SELECT pg_drop_replication_slot('...'), or allow more. "
+                            + PostgresHost.of(connection)
+                                    .change(
+                                            "max_replication_slots = " + (maxSlots + 10),
+                                            "max_wal_senders = " + (maxSlots + 10))));
         }
         if (own != null && !(own.is("is_here") && own.text("plugin").equals(config.get("plugin.name")))) {
             return List.of(new Finding(
@@ -183,9 +185,13 @@ final class ReplicationSlot implements AutoCloseable {
     }
 
     /** The slot of a stream is inactive while its Debezium restarts. */
-    void requireNoOtherStream() {
+    boolean hasOtherStream() {
         Row own = own();
-        if (own != null && own.is("has_session")) {
+        return own != null && own.is("has_session");
+    }
+
+    void requireNoOtherStream() {
+        if (hasOtherStream()) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
                     description()
