@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.ClientUtils;
@@ -36,11 +37,19 @@ final class BrokerConnections implements AutoCloseable {
     private static final Time TIME = Time.SYSTEM;
     private static final long POLL_MILLIS = 50;
 
+    /** For the first answer after a quota's pause. */
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final ApiVersions versions = new ApiVersions();
     private final TopicMetadata metadata;
     private final Metrics metrics = new Metrics();
     private final NetworkClient network;
     private volatile boolean isCancelled;
+
+    /** Until when a quota keeps the brokers from answering. */
+    private long throttledUntilNanos = System.nanoTime() - GRACE_NANOS;
+
+    private boolean waitsForQuota;
 
     BrokerConnections(ProducerConfig config) {
         LogContext logContext = new LogContext();
@@ -136,6 +145,17 @@ final class BrokerConnections implements AutoCloseable {
         return response.responseBody();
     }
 
+    /** A broker takes no further request for this long. */
+    void throttle(int millis) {
+        long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        throttledUntilNanos = until - throttledUntilNanos > 0 ? until : throttledUntilNanos;
+    }
+
+    /** Whether deadlines pass only after the pause that a quota imposes. */
+    void waitForQuota(boolean waits) {
+        waitsForQuota = waits;
+    }
+
     /**
      * Waits briefly for the network.
      *
@@ -146,7 +166,8 @@ final class BrokerConnections implements AutoCloseable {
     }
 
     void await(long deadlineNanos, long maxMillis) {
-        if (System.nanoTime() - deadlineNanos >= 0) {
+        long now = System.nanoTime();
+        if (now - deadlineNanos >= 0 && !(waitsForQuota && now - throttledUntilNanos < GRACE_NANOS)) {
             throw new TimeoutException("the brokers have not answered in time");
         }
         poll(Math.min(maxMillis, POLL_MILLIS));

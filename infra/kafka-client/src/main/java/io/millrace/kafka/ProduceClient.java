@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A partition has one batch in flight. After a lost connection or a change of the leader, that batch is sent again with the same sequence number, so
  * the broker stores it once. {@link #init}, {@link #flush}, {@link #commit} and {@link #abort} throw a {@link TimeoutException} after {@code
- * max.block.ms}, and can then be called again. After any other failure, only {@link #abort} and {@link #close} may follow.
+ * max.block.ms}, and can then be called again. The pause that a quota imposes does not count. After any other failure, only {@link #abort} and {@link #close} may follow.
  *
  * <p>For one thread at a time, except for {@link #close}.
  */
@@ -72,6 +72,9 @@ public final class ProduceClient {
     /** For the calls that cannot be repeated. */
     private static final long SEND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final int REPORTED_THROTTLE_MILLIS = 1_000;
+    private static final long THROTTLE_REPORT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(1), Duration.ofMillis(500));
 
     private final BrokerConnections brokers;
@@ -87,6 +90,7 @@ public final class ProduceClient {
     private final List<Request> inFlight = new ArrayList<>();
     private final Map<String, Integer> batchLimits = new HashMap<>();
     private long queuedBytes;
+    private long throttleReportedNanos = System.nanoTime() - THROTTLE_REPORT_NANOS;
     private boolean isCommitting;
     private boolean isClosed;
     private @Nullable KafkaException failure;
@@ -250,6 +254,7 @@ public final class ProduceClient {
             if (isClosed || failure != null) {
                 throw new KafkaException("the producer has failed or was closed", failure);
             }
+            brokers.waitForQuota(true);
             operation.accept(System.nanoTime() + (isRepeatable ? maxBlockNanos : SEND_TIMEOUT_NANOS));
         } catch (KafkaException e) {
             if (failure == null && !(isRepeatable && e instanceof TimeoutException)) {
@@ -257,6 +262,7 @@ public final class ProduceClient {
             }
             throw e;
         } finally {
+            brokers.waitForQuota(false);
             lock.unlock();
         }
     }
@@ -326,6 +332,7 @@ public final class ProduceClient {
     private void receive(Request request) {
         Map<TopicPartition, PartitionProduceResponse> answers = new HashMap<>();
         if (BrokerConnections.body(request.response().join()) instanceof ProduceResponse response) {
+            noteThrottle(response.throttleTimeMs());
             response.data().responses().forEach(topic -> topic.partitionResponses()
                     .forEach(answer -> answers.put(new TopicPartition(topic.name(), answer.index()), answer)));
         }
@@ -345,6 +352,19 @@ public final class ProduceClient {
             }
             queued.listener.stored(answer.baseOffset(), answer.logAppendTimeMs());
         });
+    }
+
+    private void noteThrottle(int millis) {
+        if (millis > 0) {
+            brokers.throttle(millis);
+        }
+        if (millis >= REPORTED_THROTTLE_MILLIS && System.nanoTime() - throttleReportedNanos >= THROTTLE_REPORT_NANOS) {
+            throttleReportedNanos = System.nanoTime();
+            LOG.warn(
+                    "A quota of the broker delays the writes of {} by {} ms. Raise producer_byte_rate or request_percentage for Millrace's principal to catch up sooner.",
+                    coordinator.transactionalId(),
+                    millis);
+        }
     }
 
     private void retryOrFail(TopicPartition partition, Queued queued, Errors error) {

@@ -10,6 +10,7 @@ import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.base.Threads;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProduceClient;
 import io.millrace.testkit.Await;
@@ -20,18 +21,25 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +96,41 @@ class BatchProducerTest {
                         event -> event.timestamp() == 1_000_000L * event.value().charAt(0))
                 .extracting(ConsumerRecord::value)
                 .containsExactly(values);
+    }
+
+    @Test
+    void aQuotaDelaysATransactionButDoesNotFailIt() throws Exception {
+        try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+                Topics topics = Topics.of(broker);
+                Admin admin = KafkaClients.of(broker.bootstrapServers(), "test").admin()) {
+            topics.create(TopicSpec.of(TOPIC).withPartitions(1));
+            setQuota(admin, 100_000.0);
+            BatchProducer producer = start(Map.of("bootstrap.servers", broker.bootstrapServers()));
+            String[] values = Collections.nCopies(13, "x".repeat(900_000)).toArray(String[]::new);
+            CompletableFuture<Void> committed = CompletableFuture.runAsync(
+                    () -> commit(producer, values), task -> Threads.startDaemon("producer", task));
+            TopicPartition partition = new TopicPartition(TOPIC, 0);
+            // The third batch comes after a pause that is longer than a send may otherwise take.
+            Await.until(
+                    "three batches are stored",
+                    () -> committed.isDone()
+                            || admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                                            .partitionResult(partition)
+                                            .get()
+                                            .offset()
+                                    >= 3);
+            setQuota(admin, null);
+            committed.get();
+            assertThat(KafkaFixture.readCommitted(broker, TOPIC)).hasSize(values.length);
+        }
+    }
+
+    private static void setQuota(Admin admin, @Nullable Double bytesPerSecond) throws Exception {
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Collections.singletonMap(ClientQuotaEntity.CLIENT_ID, null)),
+                        List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytesPerSecond)))))
+                .all()
+                .get();
     }
 
     @ParameterizedTest
