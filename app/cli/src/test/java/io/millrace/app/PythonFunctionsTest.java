@@ -97,6 +97,22 @@ class PythonFunctionsTest {
     }
 
     @Test
+    void jsonKeepsItsDigitsAndTimestampsAreRounded() throws IOException {
+        project.with("v.sql", """
+                CREATE FUNCTION same(x jsonb) RETURNS jsonb LANGUAGE python AS $$ return {**x, 1: x['n'][1] * 2} $$;
+                CREATE FUNCTION whole(x timestamp) RETURNS timestamp(0) LANGUAGE python AS $$ return x $$;
+                CREATE MATERIALIZED VIEW v AS
+                SELECT same(('{"n": [12345678901234567.89, 0.' || id || ']}')::jsonb)::text AS j,
+                  whole(('2026-01-01 00:00:00.' || id)::timestamp) AS t FROM t;
+                """);
+        assertPasses("""
+                INSERT INTO t VALUES (4), (6);
+                EXPECT v VALUES ('{"1": 0.8, "n": [12345678901234567.89, 0.4]}', '2026-01-01 00:00:00'),
+                  ('{"1": 1.2, "n": [12345678901234567.89, 0.6]}', '2026-01-01 00:00:01');
+                """);
+    }
+
+    @Test
     void callsWorkInEveryClauseOfBothDialects() throws IOException {
         project.with("functions/tools/halves.py", "\uFEFF" + """
                 import millrace

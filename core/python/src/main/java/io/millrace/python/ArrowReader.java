@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the one column of a record batch in Arrow's IPC format; the reverse of {@link ArrowWriter}. */
 final class ArrowReader {
+    private static final long YEAR_10000_MICROS = 253_402_300_800_000_000L;
+
     private final RecordBatch batch = new RecordBatch();
     private final ByteBuffer body;
     private int nextNode;
@@ -105,7 +107,7 @@ final class ArrowReader {
                 build(type, size, nulls, row ->
                         (int) (truncated(in.getInt(row * Integer.BYTES) * 1_000L, type) / 1_000));
             case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                build(type, size, nulls, row -> timestamp(truncated(in.getLong(row * Long.BYTES), type)));
+                build(type, size, nulls, row -> timestamp(rounded(in.getLong(row * Long.BYTES), type)));
             case CHAR, VARCHAR, BINARY, VARBINARY -> readBytes(type, offsets(in, size), nulls);
             case ARRAY -> readArrays((ArrayType) type, offsets(in, size), nulls);
             case MAP -> readMaps((MapType) type, offsets(in, size), nulls);
@@ -175,12 +177,22 @@ final class ArrowReader {
     }
 
     /** Without the digits that the type lacks. */
+    /** As a column of that precision stores it. Python's last datetime stays within its year. */
+    private static long rounded(long micros, LogicalType type) {
+        long nearest = truncated(micros + unit(type) / 2, type);
+        return nearest < YEAR_10000_MICROS ? nearest : truncated(micros, type);
+    }
+
     private static long truncated(long micros, LogicalType type) {
+        return micros - Math.floorMod(micros, unit(type));
+    }
+
+    private static long unit(LogicalType type) {
         long unit = 1;
         for (int digits = LogicalTypeChecks.getPrecision(type); digits < ArrowTypes.MICROSECOND_DIGITS; digits++) {
             unit *= 10;
         }
-        return micros - Math.floorMod(micros, unit);
+        return unit;
     }
 
     private static TimestampData timestamp(long micros) {

@@ -136,8 +136,44 @@ def json_part(value):
     raise mismatch(value, "a JSON value")
 
 
+class ExactFloat(float):
+    """A JSON number that no float equals. Arithmetic sees the nearest one, but a result that has the number keeps its digits."""
+
+    exists = False
+
+
+def json_number(text):
+    number = float(text)
+    if (len(text) <= 15 and "e" not in text.lower()) or decimal.Decimal(repr(number)) == decimal.Decimal(text):
+        return number
+    ExactFloat.exists = True
+    number = ExactFloat(text)
+    number.text = text
+    return number
+
+
+def json_value(text):
+    return json.loads(text, parse_float=json_number)
+
+
+def json_dump(value):
+    return json.dumps(value, ensure_ascii=False, allow_nan=False, default=json_part)
+
+
+def exact_json_dump(value):
+    if isinstance(value, ExactFloat):
+        return value.text
+    if isinstance(value, dict):
+        # json_dump spells the keys that are not strings.
+        members = (json_dump({key: 0})[1:-2] + exact_json_dump(member) for key, member in value.items())
+        return "{" + ", ".join(members) + "}"
+    if isinstance(value, (list, tuple)):
+        return "[" + ", ".join(map(exact_json_dump, value)) + "]"
+    return json_dump(value)
+
+
 def json_text(value):
-    return json.dumps(value, ensure_ascii=False, allow_nan=False, default=json_part).encode()
+    return (exact_json_dump(value) if ExactFloat.exists else json_dump(value)).encode()
 
 
 def list_of(element):
@@ -189,7 +225,7 @@ TYPES = {
     "double": lambda: Type(pa.float64(), double),
     "numeric": numeric,
     "text": lambda: Type(pa.string(), lambda value: instance(value, str, "a str").encode()),
-    "json": lambda: Type(pa.string(), json_text, json.loads),
+    "json": lambda: Type(pa.string(), json_text, json_value),
     "uuid": lambda: Type(pa.string(), lambda value: str(uuid.UUID(str(value))), uuid.UUID),
     "bytes": lambda: Type(pa.binary(), lambda value: bytes(instance(value, (bytes, bytearray), "bytes"))),
     "date": lambda: Type(pa.date32(), lambda value: instance(value, datetime.date, "a date")),
