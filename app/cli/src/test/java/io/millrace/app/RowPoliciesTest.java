@@ -82,6 +82,16 @@ class RowPoliciesTest {
     }
 
     @Test
+    void aPolicyInAFileWithAnUpperCaseEndingClosesItsTable() throws IOException {
+        Files.writeString(folder.resolve("dump.SQL"), "not Millrace's");
+        Files.writeString(folder.resolve("own.SQL"), POLICY);
+        assertThat(read("", null).inForce().byTable().get("shop.orders")).isEmpty();
+        assertThat(CommandRun.of("check", folder.toString()).out())
+                .contains("'own.SQL' does not run")
+                .doesNotContain("dump");
+    }
+
+    @Test
     void checkFindsAWrongTableOrColumn() throws IOException {
         var unused = read(
                 POLICY.replace("customer", "client") + "\nCREATE POLICY p ON ordrs TO authenticted USING (true);",

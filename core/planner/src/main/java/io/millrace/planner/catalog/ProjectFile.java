@@ -1,5 +1,6 @@
 package io.millrace.planner.catalog;
 
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.names.Directive;
@@ -55,6 +56,13 @@ public final class ProjectFile {
         SqlFile source = new SqlFile(path, "");
         try {
             source = reader.get();
+            if (ProjectFiles.isMisnamed(path)) {
+                throw new MillraceException(
+                        ErrorCode.USAGE,
+                        "The file '" + path + "' does not run, so its policies and privileges do not apply",
+                        "Rename it so that it ends with " + ProjectFiles.ENDING + ", in lower case.",
+                        null);
+            }
             return of(path, Script.read(List.of(source), variables));
         } catch (MillraceException e) {
             return new ProjectFile(path, source, null, e, null);

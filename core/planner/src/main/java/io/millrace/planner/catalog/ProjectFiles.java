@@ -2,6 +2,7 @@ package io.millrace.planner.catalog;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -9,7 +10,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Finds the SQL files of a project folder. */
 public final class ProjectFiles {
@@ -19,6 +22,8 @@ public final class ProjectFiles {
     public static final String ENDING = ".sql";
 
     private static final Set<String> SKIPPED = Set.of("node_modules", "target");
+    private static final Pattern PROTECTION =
+            Pattern.compile("(?i)\\b(CREATE\\s+POLICY|ROW\\s+LEVEL\\s+SECURITY|REVOKE)\\b");
     private static final int MAX_DEPTH = 5;
 
     /** A folder with more entries holds data, not SQL. */
@@ -41,8 +46,10 @@ public final class ProjectFiles {
     public static List<Path> list(Path folder) throws IOException {
         List<Path> files = new ArrayList<>();
         List<Path> level = new ArrayList<>();
-        sort(entries(folder, Integer.MAX_VALUE), files, level);
+        List<Path> entries = entries(folder, Integer.MAX_VALUE);
+        sort(entries, files, level);
         level.remove(folder.resolve(TESTS));
+        entries.stream().filter(ProjectFiles::isMisnamedProtection).forEach(files::add);
         int visited = 0;
         for (int depth = 1; depth <= MAX_DEPTH; depth++) {
             List<Path> next = new ArrayList<>();
@@ -55,6 +62,26 @@ public final class ProjectFiles {
         }
         files.sort(null);
         return files;
+    }
+
+    /** Whether a name has the ending in another case, such as {@code .SQL}. */
+    static boolean isMisnamed(String name) {
+        return !name.endsWith(ENDING) && name.toLowerCase(Locale.ROOT).endsWith(ENDING);
+    }
+
+    /** Such a file does not run. It is listed if it seems to protect a table, so that it is an error and the table is closed. */
+    private static boolean isMisnamedProtection(Path file) {
+        String name = String.valueOf(file.getFileName());
+        try {
+            return isMisnamed(name)
+                    && !name.startsWith(".")
+                    && Files.size(file) <= MAX_BYTES
+                    && PROTECTION
+                            .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                            .find();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** The files that are directly in the folder. */
