@@ -110,8 +110,7 @@ final class CheckCommand extends OfflineCommand {
         }
         TestSuite tests = new TestSuite(invocation.workspace(), options.folder(), opened.variables(), "");
         if (!tests.isEmpty() && found.stream().noneMatch(Diagnostic::isError)) {
-            project.offline(
-                    () -> tests.bind(new TestProject(project.plans(), runtime.connectors(), runtime.userClasses())));
+            project.offline(() -> tests.bind(new TestProject(project, runtime.connectors(), runtime.userClasses())));
         }
         found.addAll(tests.errors());
         found.addAll(dashboardErrors(invocation.workspace().resolve(options.folder())));

@@ -87,8 +87,8 @@ final class TestCommand extends OfflineCommand {
         project.plan().forEach(error -> report(error, invocation));
         // A recording could miss the rows of a pipeline that has an error.
         if (errors == 0 || (!records && !project.plans().isEmpty())) {
-            project.offline(() -> runTests(
-                    suite, invocation, new TestProject(project.plans(), runtime.connectors(), runtime.userClasses())));
+            project.offline(() ->
+                    runTests(suite, invocation, new TestProject(project, runtime.connectors(), runtime.userClasses())));
         }
         suite.errors().forEach(error -> report(error, invocation));
         edits.forEach(TestCommand::record);

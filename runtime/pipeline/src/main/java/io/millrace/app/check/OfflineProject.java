@@ -198,6 +198,31 @@ public final class OfflineProject {
         return errors;
     }
 
+    /**
+     * The same, with the errors of their policies.
+     *
+     * @param tables served tables of other files that the policies read
+     */
+    public Map<String, Diagnostic> checkPolicies(Set<String> paths, Set<String> tables) {
+        ProjectCatalog catalog = catalog();
+        Set<String> all = new HashSet<>(paths);
+        catalog.definitions().relations().stream()
+                .filter(each ->
+                        each.isInUse() && tables.contains(each.place().name().text()))
+                .forEach(each -> all.add(catalog.fileOf(each).path()));
+        Map<String, Diagnostic> errors = planFiles(all, script -> script.tables().stream()
+                .filter(PlannedTable::isServed)
+                .forEach(this::checkServed));
+        ProjectPolicies declared = readPolicies();
+        for (SqlError error : Stream.concat(declared.errors().stream(), declared.check(served).stream())
+                .toList()) {
+            files.stream()
+                    .filter(file -> file.source().name().equals(error.position().file()))
+                    .forEach(file -> errors.putIfAbsent(file.path(), Diagnostic.error(error)));
+        }
+        return errors;
+    }
+
     /** Runs an action in which the project's secrets are placeholders. */
     public <T> T offline(Supplier<T> action) {
         return Secrets.withPlaceholders(placeholders.secrets(), action);
@@ -244,6 +269,25 @@ public final class OfflineProject {
             }
         })));
         return found.stream().sorted(Diagnostic.ORDER).toList();
+    }
+
+    /** After {@link #plan}: the served tables by name, including the editable ones that no pipeline reads. */
+    public Map<String, TableDescriptor> servedTables() {
+        plans.values().stream()
+                .flatMap(script -> script.tables().stream())
+                .filter(PlannedTable::isServed)
+                .forEach(this::checkServed);
+        ProjectCatalog catalog = catalog();
+        ProjectPlanner planner = new ProjectPlanner(catalog, script -> Planner.plan(script, options));
+        catalog.editableTables().stream()
+                .filter(table -> !served.containsKey(table.place().name().text()))
+                .forEach(table -> checkServed(planner.editable(table)));
+        return Map.copyOf(served);
+    }
+
+    /** The policies and privileges of its files. */
+    public ProjectPolicies readPolicies() {
+        return new ProjectPolicies(workspace.resolve(folder), catalog(), null);
     }
 
     /** The plans by pipeline, in dependency order; all of them if there was no error. */

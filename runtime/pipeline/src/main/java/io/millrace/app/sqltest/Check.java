@@ -1,11 +1,13 @@
 package io.millrace.app.sqltest;
 
 import io.millrace.app.sqltest.syntax.Step;
+import io.millrace.serve.table.PolicyReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** An expectation. What it expects and what a run sees are both lists of lines, in the syntax of the test file. */
@@ -42,12 +44,24 @@ sealed interface Check {
         }
     }
 
-    /** Of the rows of a table, or of its changes. */
+    /** @param tables the one that a user or token reads, and then those that its policies read */
+    record Reading(PolicyReader reader, List<TableSchema> tables) {}
+
+    /**
+     * Of the rows of a table, or of its changes.
+     *
+     * @param reading null for an operator
+     */
     record Rows(
             Step.ExpectRows step,
             TableSchema table,
             List<Integer> columns,
-            @Nullable List<String> expected) implements Check {
+            @Nullable Reading reading,
+            @Nullable List<String> expected)
+            implements Check {
+        /** The lines of a table that its reader may not read. */
+        static final List<String> DENIED = List.of("DENIED");
+
         /** A row as a line. */
         static String line(String sign, List<String> values) {
             return sign + "(" + String.join(", ", values) + ")";
@@ -56,7 +70,8 @@ sealed interface Check {
         @Override
         public String subject() {
             return (step.ofChanges() ? "the changes in " : "the rows of ") + table.name() + " "
-                    + line("", table.names(columns));
+                    + line("", table.names(columns))
+                    + (reading == null ? "" : " for " + Objects.requireNonNullElse(reading.reader.user(), "the token"));
         }
 
         @Override

@@ -24,6 +24,10 @@ public final class Recorder {
     }
 
     static Failure.Edit replace(Check check, List<String> seen) {
+        Step.Expectation step = check.step();
+        if (seen.equals(Check.Rows.DENIED)) {
+            return new Failure.Edit(step.head().endOffset(), step.head().last().endOffset(), " " + seen.get(0));
+        }
         StringBuilder text = new StringBuilder();
         if (check instanceof Check.Rows rows && !seen.isEmpty()) {
             if (rows.step().columns().isEmpty()) {
@@ -33,7 +37,6 @@ public final class Recorder {
             }
             text.append(" VALUES");
         }
-        Step.Expectation step = check.step();
         text.append(seen.isEmpty() ? " EMPTY" : lines(seen, lineEnd(step)));
         return new Failure.Edit(step.head().endOffset(), step.head().last().endOffset(), text.toString());
     }

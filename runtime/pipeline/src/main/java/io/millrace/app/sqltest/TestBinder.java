@@ -6,14 +6,17 @@ import io.millrace.app.sqltest.syntax.Step;
 import io.millrace.app.sqltest.syntax.TestCase;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
+import io.millrace.serve.table.PolicyReader;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.LocalZonedTimestampType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -23,6 +26,7 @@ final class TestBinder {
     private static final LogicalType CLOCK = new LocalZonedTimestampType(3);
 
     private final TestCase test;
+    private final IdentityHashMap<Step, PolicyReader> readerAt;
     private final TestScope scope;
     private final List<CompiledPipeline> pipelines;
     private final List<InputTable> inputs;
@@ -34,25 +38,29 @@ final class TestBinder {
 
     TestBinder(TestProject project, TestCase test) {
         this.test = test;
-        this.scope = new TestScope(project, test);
+        this.readerAt = TestReaders.of(test.steps());
+        this.scope = new TestScope(project, test, readerAt.keySet());
         try {
             this.pipelines = scope.pipelines().stream().map(project::compile).toList();
         } catch (MillraceException e) {
             throw test.place().error(String.valueOf(e.getMessage()), e.hint());
         }
-        this.inputs = pipelines.stream()
-                .flatMap(pipeline -> pipeline.inputs().stream())
+        this.inputs = Stream.concat(
+                        pipelines.stream().flatMap(pipeline -> pipeline.inputs().stream()),
+                        scope.givenToReaders().stream())
                 .toList();
         this.rawEvents = new RawEvents(project.connectors());
     }
 
     BoundTest bind() {
-        if (pipelines.isEmpty()) {
+        if (pipelines.isEmpty() && !scope.hasReaders()) {
             throw test.place().error("This test runs no pipeline", "Insert rows into a table, or expect a table.");
         }
         List<Action> actions = new ArrayList<>();
         for (Step step : test.steps()) {
-            actions.add(action(step));
+            if (!(step instanceof Step.SetRole || step instanceof Step.SetClaims)) {
+                actions.add(action(step));
+            }
         }
         return new BoundTest(test, scope, pipelines, actions);
     }
@@ -65,7 +73,12 @@ final class TestBinder {
         } else if (step instanceof Step.AdvanceClockTo advance) {
             return advanceClock(
                     step,
-                    millis(advance.time(), CLOCK, pipelines.get(0).tables().zone()));
+                    millis(
+                            advance.time(),
+                            CLOCK,
+                            pipelines.isEmpty()
+                                    ? ZoneOffset.UTC
+                                    : pipelines.get(0).tables().zone()));
         } else if (step instanceof Step.AdvanceClockBy advance) {
             return advanceClock(step, clockMillis + advance.interval().toMillis());
         } else if (step instanceof Step.ExpectRows expect) {
@@ -171,15 +184,25 @@ final class TestBinder {
             columns.add(index);
         }
         List<Step.Row> rows = step.rows();
+        PolicyReader reader = readerAt.get(step);
+        if (step.isDenied() && reader == null) {
+            throw step.place()
+                    .error(
+                            "An operator can read every table",
+                            "Write SET ROLE or SET request.jwt.claims before this step.");
+        }
         return new Check.Rows(
                 step,
                 table,
                 columns,
+                reader == null ? null : new Check.Reading(reader, scope.involvedIn(step.table())),
                 rows == null
                         ? null
-                        : rows.stream()
-                                .map(row -> line(row, step.ofChanges(), table, columns))
-                                .toList());
+                        : step.isDenied()
+                                ? Check.Rows.DENIED
+                                : rows.stream()
+                                        .map(row -> line(row, step.ofChanges(), table, columns))
+                                        .toList());
     }
 
     private static String line(Step.Row row, boolean isChange, TableSchema table, List<Integer> columns) {

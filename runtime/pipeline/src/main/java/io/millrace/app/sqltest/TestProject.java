@@ -1,29 +1,33 @@
 package io.millrace.app.sqltest;
 
+import io.millrace.app.check.OfflineProject;
 import io.millrace.app.sqltest.syntax.TestCase;
 import io.millrace.dataflow.Connectors;
-import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.SqlError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The planned pipelines of a project, ready for tests. Each is compiled when a test first needs it. Not thread-safe. */
 public final class TestProject {
     private final List<PipelineTables> pipelines = new ArrayList<>();
     private final Map<PipelineTables, CompiledPipeline> compiled = new HashMap<>();
     private final Connectors connectors;
+    private final OfflineProject project;
+    private @Nullable ServedRules rules;
 
     /**
-     * @param plans by the name of the pipeline
+     * @param project is planned
      * @param connectors the real ones, for options and formats; nothing is opened with them
      * @param userClasses finds the user's functions
      */
-    public TestProject(Map<String, PlannedScript> plans, Connectors connectors, ClassLoader userClasses) {
+    public TestProject(OfflineProject project, Connectors connectors, ClassLoader userClasses) {
+        this.project = project;
         this.connectors = connectors;
-        plans.forEach((name, script) -> pipelines.add(new PipelineTables(name, script, userClasses)));
+        project.plans().forEach((name, script) -> pipelines.add(new PipelineTables(name, script, userClasses)));
     }
 
     /**
@@ -37,6 +41,13 @@ public final class TestProject {
 
     List<PipelineTables> pipelines() {
         return pipelines;
+    }
+
+    ServedRules rules() {
+        if (rules == null) {
+            rules = new ServedRules(project.servedTables(), project.readPolicies());
+        }
+        return rules;
     }
 
     Connectors connectors() {

@@ -6,6 +6,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.plan.OnError;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,6 +107,9 @@ final class TestRun {
         for (Check check : test.checks()) {
             if (check instanceof Check.Rows rows) {
                 expectedTables.put(rows.table().location(), rows.table());
+                Stream.ofNullable(rows.reading())
+                        .flatMap(reading -> reading.tables().stream())
+                        .forEach(table -> expectedTables.putIfAbsent(table.location(), table));
             }
         }
         if (test.actions().get(0) instanceof Action.AdvanceClock first && step instanceof Step.AdvanceClockTo) {
@@ -140,7 +145,13 @@ final class TestRun {
     }
 
     private void add(Action.Event event) {
-        event.changes().forEach(change -> reader(change.table()).add(change.table(), change.row()));
+        for (Action.Change change : event.changes()) {
+            if (readers.containsKey(change.table())) {
+                reader(change.table()).add(change.table(), change.row());
+            } else {
+                tables.apply(change.table().schema(), change.row());
+            }
+        }
         Set<InputTable> refused = new HashSet<>();
         for (Action.Decoded decoded : event.decoded()) {
             SteppedPipeline reader = reader(decoded.table());
@@ -168,7 +179,7 @@ final class TestRun {
     }
 
     private long dueMillis() {
-        return pipelines.stream().mapToLong(SteppedPipeline::dueMillis).min().orElseThrow();
+        return pipelines.stream().mapToLong(SteppedPipeline::dueMillis).min().orElse(Long.MAX_VALUE);
     }
 
     private void settleAndRestart() {
@@ -211,7 +222,18 @@ final class TestRun {
     private void observe(Check check) {
         List<String> lines;
         if (check instanceof Check.Rows rows) {
-            lines = tables.observe(rows);
+            Check.Reading reading = rows.reading();
+            lines = tables.observe(
+                    rows,
+                    reading == null
+                            ? tables.rows(rows.table())
+                            : test.scope()
+                                    .rules()
+                                    .visibleRows(
+                                            reading.tables(),
+                                            tables::rows,
+                                            reading.reader(),
+                                            Instant.ofEpochMilli(clockMillis)));
         } else {
             lines = reasons(letters);
             letters.clear();

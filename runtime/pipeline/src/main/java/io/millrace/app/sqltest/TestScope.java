@@ -5,10 +5,14 @@ import io.millrace.app.sqltest.syntax.Step;
 import io.millrace.app.sqltest.syntax.TestCase;
 import io.millrace.data.NearestName;
 import io.millrace.planner.text.SqlError;
+import io.millrace.serve.table.TableDescriptor;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -25,29 +29,82 @@ final class TestScope {
     private final Set<PipelineTables> visited = new HashSet<>();
     private final List<PipelineTables> ordered = new ArrayList<>();
 
-    TestScope(TestProject project, TestCase test) {
+    /** By name, the tables that a user or token reads, itself or through a policy. */
+    private final Map<String, TableSchema> ofReaders = new HashMap<>();
+
+    /** By name, those of them that the test writes to. */
+    private final Map<String, InputTable> given = new HashMap<>();
+
+    TestScope(TestProject project, TestCase test, Set<Step> readByOthers) {
         this.project = project;
         List<Name> written = test.steps().stream()
                 .filter(Step.Write.class::isInstance)
                 .map(step -> ((Step.Write) step).table())
                 .toList();
-        written.forEach(name -> inputs(name).forEach(table -> replaced.add(table.location())));
         for (Step step : test.steps()) {
-            if (step instanceof Step.ExpectRows expect) {
+            if (step instanceof Step.ExpectRows expect && readByOthers.contains(step)) {
+                project.rules().involvedIn(expect.table()).forEach(table -> addOfReader(table, written));
+            }
+        }
+        written.stream().filter(name -> !given.containsKey(name.text())).forEach(name -> inputs(name)
+                .forEach(table -> replaced.add(table.location())));
+        ofReaders.values().stream()
+                .filter(table -> !isReplaced(table))
+                .forEach(table -> includeWriters(table.location()));
+        for (Step step : test.steps()) {
+            if (step instanceof Step.ExpectRows expect
+                    && !ofReaders.containsKey(expect.table().text())) {
                 includeWriters(output(expect.table()).location());
             }
         }
-        if (ordered.isEmpty()) {
+        if (ordered.isEmpty() && ofReaders.isEmpty()) {
             includeDownstream(replaced);
         }
         // Rows that no expected table depends on are still checked, and can still be dead letters.
         for (Name name : written) {
-            if (ordered.stream().noneMatch(pipeline -> reads(pipeline, name))) {
+            if (!given.containsKey(name.text()) && ordered.stream().noneMatch(pipeline -> reads(pipeline, name))) {
                 project.pipelines().stream()
                         .filter(pipeline -> reads(pipeline, name))
                         .forEach(this::include);
             }
         }
+    }
+
+    private void addOfReader(TableDescriptor table, List<Name> written) {
+        TableSchema stored = ServedRules.schemaOf(table);
+        if (written.stream().anyMatch(name -> name.text().equals(table.name()))) {
+            replaced.add(stored.location());
+            given.computeIfAbsent(table.name(), name -> new InputTable(stored));
+            ofReaders.put(table.name(), stored);
+        } else {
+            ofReaders.put(
+                    table.name(),
+                    project.pipelines().stream()
+                            .flatMap(pipeline -> pipeline.writes().stream())
+                            .filter(each -> each.location().equals(stored.location()) && each.isNamed(table.name()))
+                            .findFirst()
+                            .orElse(stored));
+        }
+    }
+
+    /** The table that a user or token reads, and then those that its policies read. */
+    List<TableSchema> involvedIn(Name name) {
+        return project.rules().involvedIn(name).stream()
+                .map(table -> Objects.requireNonNull(ofReaders.get(table.name())))
+                .toList();
+    }
+
+    ServedRules rules() {
+        return project.rules();
+    }
+
+    boolean hasReaders() {
+        return !ofReaders.isEmpty();
+    }
+
+    /** What takes the test's rows for the tables that users and tokens read. No pipeline scans these. */
+    Collection<InputTable> givenToReaders() {
+        return given.values();
     }
 
     /** The pipelines to run, each after those whose tables it reads. */
@@ -66,6 +123,10 @@ final class TestScope {
 
     /** The table that an expectation names. */
     TableSchema output(Name name) {
+        TableSchema ofReader = ofReaders.get(name.text());
+        if (ofReader != null) {
+            return ofReader;
+        }
         List<TableSchema> found = named(name, PipelineTables::writes);
         if (found.isEmpty()) {
             throw unknown(name, "writes", PipelineTables::writes);

@@ -1,11 +1,13 @@
 package io.millrace.app.sqltest;
 
+import io.millrace.serve.table.PolicyReader;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.table.data.GenericRowData;
+import org.jspecify.annotations.Nullable;
 
 /** What the sinks of one run hold, by location. */
 final class WrittenTables {
@@ -15,7 +17,9 @@ final class WrittenTables {
 
     private final Map<String, TableContents> contents = new HashMap<>();
     /** The rows at the last expectation. */
-    private final Map<String, List<GenericRowData>> observed = new HashMap<>();
+    private final Map<Observer, List<GenericRowData>> observed = new HashMap<>();
+
+    private record Observer(String location, @Nullable PolicyReader reader) {}
 
     /** @param table how expectations see the table; another pipeline may write it with other columns */
     void apply(SteppedPipeline.Written written, TableSchema table) {
@@ -25,13 +29,30 @@ final class WrittenTables {
                 .forEach(change -> rows.apply(TableLink.project(change, columns, table, written.clockMillis())));
     }
 
-    /** The rows of a table, or its net changes since it was last observed, as sorted lines. */
-    List<String> observe(Check.Rows check) {
-        String location = check.table().location();
-        TableContents table = contents.get(location);
-        List<GenericRowData> now = table == null ? List.of() : table.rows();
-        List<GenericRowData> before = observed.getOrDefault(location, List.of());
-        observed.put(location, now);
+    /** A change that the test has written itself. */
+    void apply(TableSchema table, GenericRowData change) {
+        contents.computeIfAbsent(table.location(), location -> new TableContents(table))
+                .apply(change);
+    }
+
+    List<GenericRowData> rows(TableSchema table) {
+        TableContents rows = contents.get(table.location());
+        return rows == null ? List.of() : rows.rows();
+    }
+
+    /**
+     * The rows of a table, or its net changes since the same reader last observed it, as sorted lines.
+     *
+     * @param now the rows that the reader gets; null if it is refused
+     */
+    List<String> observe(Check.Rows check, @Nullable List<GenericRowData> now) {
+        Check.Reading reading = check.reading();
+        Observer observer = new Observer(check.table().location(), reading == null ? null : reading.reader());
+        List<GenericRowData> before = observed.getOrDefault(observer, List.of());
+        if (now == null) {
+            return Check.Rows.DENIED;
+        }
+        observed.put(observer, now);
         if (!check.step().ofChanges()) {
             return now.stream()
                     .map(row -> line("", row, check.table(), check.columns()))

@@ -84,6 +84,18 @@ public final class UserRights {
                 tables.policyEvaluator());
     }
 
+    /** A user with the role {@code read}, on a broker without ACLs: only the project decides what it reads. */
+    public static UserRights ofReader(String user, ServedTables tables) {
+        return new UserRights(
+                PolicyReader.ofUser(user),
+                Role.READ,
+                "",
+                new TopicRules(List.of()),
+                true,
+                tables.policies(),
+                tables.policyEvaluator());
+    }
+
     public String user() {
         return user;
     }

@@ -14,7 +14,6 @@ import io.millrace.sql.exec.RowTest;
 import io.millrace.sql.plan.ReadCatalog;
 import io.millrace.sql.table.TableAccess;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HashMap;
@@ -42,7 +41,7 @@ final class Evaluation {
     Evaluation(SqlPolicies owner, PolicyReader reader) {
         this.owner = owner;
         this.state = owner.state();
-        this.session = new PolicySession(reader, Instant.now().truncatedTo(ChronoUnit.MICROS));
+        this.session = new PolicySession(reader, owner.now().truncatedTo(ChronoUnit.MICROS));
     }
 
     /** See {@link PolicyEvaluator#rowsOf}. */
@@ -184,7 +183,7 @@ final class Evaluation {
         public boolean isOutdated() {
             return !owner.isCurrent(state)
                     || (readsClock
-                            && Duration.between(session.now(), Instant.now())
+                            && Duration.between(session.now(), owner.now())
                                             .abs()
                                             .compareTo(MAX_CLOCK_AGE)
                                     > 0)

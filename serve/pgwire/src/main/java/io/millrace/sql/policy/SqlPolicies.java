@@ -10,6 +10,8 @@ import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class SqlPolicies implements PolicyEvaluator {
     private final ServedTables tables;
     private final Supplier<ReadDefinitions> definitions;
+    private final InstantSource clock;
     private volatile @Nullable State state;
 
     /** What holds until a table, an index or a policy changes. */
@@ -34,8 +37,17 @@ public final class SqlPolicies implements PolicyEvaluator {
 
     /** @param definitions always gives the same; it is not called unless there are policies */
     public SqlPolicies(ServedTables tables, Supplier<ReadDefinitions> definitions) {
+        this(tables, definitions, InstantSource.system());
+    }
+
+    public SqlPolicies(ServedTables tables, Supplier<ReadDefinitions> definitions, InstantSource clock) {
+        this.clock = clock;
         this.tables = tables;
         this.definitions = definitions;
+    }
+
+    Instant now() {
+        return clock.instant();
     }
 
     ServedTables tables() {

@@ -1,5 +1,6 @@
 package io.millrace.app.sqltest.syntax;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,17 @@ public sealed interface Step {
     record AdvanceClockBy(Place place, Duration interval) implements Step {}
 
     /**
-     * {@code EXPECT [CHANGES IN] table [(columns)] [VALUES rows | EMPTY]}.
+     * {@code SET ROLE name}, or {@code RESET ROLE}.
+     *
+     * @param name null for an operator
+     */
+    record SetRole(Place place, @Nullable String name) implements Step {}
+
+    /** {@code SET request.jwt.claims = 'json'}. */
+    record SetClaims(Place place, JsonNode claims) implements Step {}
+
+    /**
+     * {@code EXPECT [CHANGES IN] table [(columns)] [VALUES rows | EMPTY | DENIED]}.
      *
      * @param rows null if they are yet to be recorded
      */
@@ -61,7 +72,9 @@ public sealed interface Step {
             boolean ofChanges,
             Name table,
             List<Name> columns,
-            @Nullable List<Row> rows) implements Expectation {}
+            @Nullable List<Row> rows,
+            boolean isDenied)
+            implements Expectation {}
 
     /**
      * {@code EXPECT DEAD LETTERS [reasons | EMPTY]}.

@@ -1,8 +1,12 @@
 package io.millrace.app.sqltest.syntax;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.base.Json;
 import io.millrace.plan.postgres.Interval;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.serve.table.PolicyReader;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
@@ -44,13 +48,17 @@ final class StepParser {
             return new Step.Delete(start, table(), conditions());
         } else if (tokens.accept("ADVANCE")) {
             return advance();
+        } else if (tokens.accept("RESET", "ROLE")) {
+            return new Step.SetRole(start, null);
+        } else if (tokens.accept("SET", "LOCAL") || tokens.accept("SET")) {
+            return reader();
         } else if (tokens.accept("EXPECT", "DEAD", "LETTERS")) {
             return deadLetters();
         } else if (tokens.accept("EXPECT")) {
             return expectRows(tokens.accept("CHANGES", "IN"));
         }
         throw tokens.expected(
-                "TEST, INSERT, UPDATE, DELETE, ADVANCE or EXPECT",
+                "TEST, INSERT, UPDATE, DELETE, ADVANCE, SET ROLE or EXPECT",
                 "A test uses the tables that the project defines, and defines none itself.");
     }
 
@@ -147,6 +155,32 @@ final class StepParser {
         return new Step.Pair(column, value);
     }
 
+    private Step reader() {
+        if (tokens.accept("ROLE")) {
+            return new Step.SetRole(
+                    start,
+                    tokens.isString(0)
+                            ? tokens.string("")
+                            : tokens.name("the name of a user or role").text());
+        }
+        if (tokens.is(0, token -> token.value().equals(PolicyReader.CLAIMS_SETTING))) {
+            var unused = tokens.next();
+        } else if (!tokens.accept("REQUEST", ".", "JWT", ".", "CLAIMS")) {
+            throw tokens.expected("ROLE or " + PolicyReader.CLAIMS_SETTING, "A test has the project's settings.");
+        }
+        if (!tokens.accept("TO")) {
+            tokens.require("=");
+        }
+        try {
+            JsonNode claims = Json.mapper().readTree(tokens.string("the claims as JSON in single quotes"));
+            if (claims.isObject()) {
+                return new Step.SetClaims(start, claims);
+            }
+        } catch (IOException e) { // The message below says what to write.
+        }
+        throw tokens.previous().error("The claims are not a JSON object", "Write them like '{\"sub\": \"ann\"}'.");
+    }
+
     private Step advance() {
         if (tokens.accept("WATERMARK")) {
             Name table = tokens.accept("FOR") ? table() : null;
@@ -203,14 +237,15 @@ final class StepParser {
         List<Name> columns = columns();
         Place head = tokens.previous();
         List<Step.Row> rows = null;
-        if (tokens.accept("EMPTY")) {
+        boolean isDenied = tokens.accept("DENIED");
+        if (isDenied || tokens.accept("EMPTY")) {
             rows = List.of();
         } else if (tokens.accept("VALUES")) {
             rows = tokens.list(",", () -> row(ofChanges));
         } else if (!tokens.isAtEnd()) {
             throw tokens.expected("VALUES or EMPTY", null);
         }
-        return new Step.ExpectRows(start, head, ofChanges, table, columns, rows);
+        return new Step.ExpectRows(start, head, ofChanges, table, columns, rows, isDenied);
     }
 
     private Step deadLetters() {
