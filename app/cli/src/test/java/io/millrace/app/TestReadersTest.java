@@ -66,6 +66,17 @@ class TestReadersTest {
     }
 
     @Test
+    void privilegesAndRolesApply() throws IOException {
+        project.with("access.sql", """
+                ALTER DEFAULT PRIVILEGES REVOKE SELECT ON TABLES FROM PUBLIC;
+                CREATE ROLE analysts; GRANT analysts TO bob; GRANT SELECT ON busy TO analysts;
+                """);
+        assertThat(project.test(ROWS + """
+                        TEST 't'; SET ROLE bob; EXPECT busy VALUES ('blue'); SET ROLE ann; EXPECT busy DENIED; EXPECT counts DENIED;
+                        """).out()).contains("1 passed, 0 failed");
+    }
+
+    @Test
     void aWrongExpectationOrPolicyIsNoPass() throws IOException {
         assertThat(project.test(
                                 ROWS

@@ -61,7 +61,7 @@ final class ImportCommand implements Callable<Integer> {
             boolean isReady = true;
             for (ForeignServer server : servers) {
                 try (SchemaSource.Inspector database = server.connect(runtime)) {
-                    isReady &= new SchemaImport(server, database, withViews).write(options, runtime);
+                    isReady &= new SchemaImport(server, database, withViews).write(options, runtime, false);
                 }
             }
             return isReady ? ExitCode.OK : ExitCode.SOFTWARE;

@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.app.foreign.AccessFile;
 import io.millrace.app.foreign.ForeignServer;
 import io.millrace.app.foreign.NewServer;
 import io.millrace.app.pipeline.PipelineRuntime;
@@ -105,13 +106,15 @@ final class InitCommand implements Callable<Integer> {
             SchemaImport found;
             try (SchemaSource.Inspector database = address.connect()) {
                 server = address.importing(database, schemas, tables);
-                requireNew(List.of(SETTINGS, DATABASE, server.file()));
+                requireNew(List.of(SETTINGS, DATABASE, AccessFile.PATH, server.file()));
                 found = new SchemaImport(server, database, withViews);
             }
             copyTemplates(List.of(SETTINGS));
             SchemaImport.write(folder, DATABASE, address.declaration(server));
             System.out.println(folder.resolve(DATABASE).normalize());
-            boolean isReady = found.write(ProjectOptions.of(folder), runtime);
+            SchemaImport.write(folder, AccessFile.PATH, AccessFile.CLOSED);
+            System.out.println(folder.resolve(AccessFile.PATH).normalize());
+            boolean isReady = found.write(ProjectOptions.of(folder), runtime, true);
             System.err.println(
                     "\nNext, " + (withViews ? "" : "write a CREATE MATERIALIZED VIEW into a file of that folder, and ")
                             + "run 'millrace up' there"

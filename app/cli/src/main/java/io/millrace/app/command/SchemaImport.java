@@ -2,6 +2,7 @@ package io.millrace.app.command;
 
 import static io.millrace.app.command.ProjectOptions.count;
 
+import io.millrace.app.foreign.AccessFile;
 import io.millrace.app.foreign.DatabaseComparison;
 import io.millrace.app.foreign.ForeignServer;
 import io.millrace.app.foreign.SchemaFile;
@@ -9,6 +10,8 @@ import io.millrace.app.foreign.ViewImport;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.ResumedText;
 import io.millrace.base.AtomicFile;
+import io.millrace.base.SearchPath;
+import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
 import io.millrace.connect.feed.SchemaSource;
 import io.millrace.connect.feed.SchemaSource.Problem;
@@ -29,6 +32,7 @@ final class SchemaImport {
     private final ForeignServer server;
     private final ForeignSchema schema;
     private final ForeignSchema.@Nullable Views views;
+    private final ForeignAccess access;
     private final List<Problem> ofServer;
     private final List<Problem> ofTables;
     private final SchemaSource.Size size;
@@ -40,6 +44,7 @@ final class SchemaImport {
         this.ofServer = database.checkServer();
         this.schema = server.describe(database);
         this.views = withViews ? database.views() : null;
+        this.access = database.access();
         this.ofTables = DatabaseComparison.problems(server, schema, database);
         this.size = database.size(schema.tables());
         Set<String> read = views == null
@@ -51,7 +56,7 @@ final class SchemaImport {
     }
 
     /** Returns whether the server's settings let its log be read. */
-    boolean write(ProjectOptions project, PipelineRuntime runtime) {
+    boolean write(ProjectOptions project, PipelineRuntime runtime, boolean isNewProject) {
         String before = SchemaFile.stored(project.folder(), server);
         String text = SchemaFile.text(server, schema, runtime.plannerOptions());
         write(project.folder(), server.file(), text);
@@ -66,10 +71,12 @@ final class SchemaImport {
         if (!before.isEmpty()) {
             SchemaFile.changes(before, text).forEach(change -> System.out.println("  " + change));
         }
+        describeRowSecurity(isNewProject);
         if (views != null) {
+            ViewImport.Found found = new ViewImport.Found(schema, views, access);
             writeViews(
                     project.folder(),
-                    ViewImport.of(server, views, project.open(runtime).project()),
+                    ViewImport.of(server, found, project.open(runtime).project(), isNewProject),
                     views.zone());
         }
         list("Note", ofServer.stream().filter(problem -> !problem.isError()));
@@ -78,18 +85,46 @@ final class SchemaImport {
         return ofServer.stream().noneMatch(Problem::isError);
     }
 
+    private void describeRowSecurity(boolean isNewProject) {
+        List<String> secured = access.relations().stream()
+                .filter(each -> each.policies() != null
+                        && schema.tables().stream()
+                                .anyMatch(table -> table.schema().equals(each.schema())
+                                        && table.name().equals(each.name())))
+                .map(each -> SearchPath.qualified(each.schema(), each.name()))
+                .toList();
+        if (!secured.isEmpty()) {
+            System.out.println("  With row-level security in the database: " + String.join(", ", secured) + ".");
+            System.out.println(
+                    "  Their copies have all rows, and so has a view that you write, until you give it a policy. "
+                            + (isNewProject
+                                    ? AccessFile.PATH + " grants the copies to nobody."
+                                    : "Unless the project is closed by default, REVOKE SELECT on them FROM PUBLIC."));
+        }
+    }
+
     private static String text(SchemaSource.Size size) {
         return String.format(Locale.ROOT, "about %,d %s", size.rows(), size.rows() == 1 ? "row" : "rows")
                 + (size.bytes() > 0 ? " (" + ResumedText.size(size.bytes()) + ")" : "");
     }
 
     private static void writeViews(Path folder, ViewImport.Result result, String zone) {
+        // First, so that a running server never has a view without its rights.
+        if (!result.access().isEmpty()) {
+            write(folder, AccessFile.PATH, read(folder.resolve(AccessFile.PATH)) + result.access());
+        }
         result.files().forEach((path, text) -> write(folder, path, text));
         System.out.println(folder.resolve("views").normalize() + ": " + result.views() + " of "
                 + count((long) result.views() + result.skipped().size(), "view"));
         if (result.views() > 0) {
             System.out.println("  Their time zone is " + zone + ".");
         }
+        result.filtered()
+                .forEach((view, tables) ->
+                        System.out.println("  " + view + " has the policies of " + String.join(", ", tables)));
+        result.closed()
+                .forEach((view, reason) ->
+                        System.out.println("  " + view + " is closed to all but operators: " + reason));
         result.skipped().forEach((view, reason) -> System.out.println("  " + view + " cannot run: " + reason));
         result.warnings().forEach(warning -> System.out.println(warning.render()));
     }
@@ -99,6 +134,14 @@ final class SchemaImport {
                 .collect(Collectors.joining());
         if (!lines.isEmpty()) {
             System.out.println("\n" + title + ":" + lines);
+        }
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.exists(file) ? Files.readString(file) : "";
+        } catch (IOException e) {
+            throw new MillraceException(ErrorCode.IO, "'" + file + "' cannot be read: " + e, null, e);
         }
     }
 

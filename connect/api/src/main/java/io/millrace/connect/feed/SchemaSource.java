@@ -28,6 +28,11 @@ public interface SchemaSource {
         /** Of all schemas. */
         ForeignSchema.Views views();
 
+        /** Its grants and row policies. */
+        default ForeignAccess access() {
+            return ForeignAccess.NONE;
+        }
+
         /** An estimate from the database's statistics, which scans no table. */
         default Size size(List<ForeignSchema.Table> tables) {
             return Size.UNKNOWN;

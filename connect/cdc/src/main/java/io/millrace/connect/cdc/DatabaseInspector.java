@@ -1,5 +1,6 @@
 package io.millrace.connect.cdc;
 
+import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
 import io.millrace.connect.feed.SchemaSource;
 import io.millrace.connect.feed.SchemaSource.Problem;
@@ -30,6 +31,10 @@ final class DatabaseInspector implements SchemaSource.Inspector {
         ForeignSchema describe(Map<String, String> schemas) throws SQLException;
 
         ForeignSchema.Views views() throws SQLException;
+
+        default ForeignAccess access() throws SQLException {
+            return ForeignAccess.NONE;
+        }
 
         List<Finding> checkServer() throws SQLException;
 
@@ -68,6 +73,11 @@ final class DatabaseInspector implements SchemaSource.Inspector {
     @Override
     public ForeignSchema.Views views() {
         return ask(reader::views);
+    }
+
+    @Override
+    public ForeignAccess access() {
+        return ask(reader::access);
     }
 
     @Override

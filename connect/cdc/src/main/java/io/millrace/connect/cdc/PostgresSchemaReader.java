@@ -1,6 +1,7 @@
 package io.millrace.connect.cdc;
 
 import io.millrace.connect.cdc.CatalogConnection.Row;
+import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -24,7 +25,7 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresSchemaReader.class);
 
     /** The relations {@code c} of the application, in their schemas {@code n}. */
-    private static final String RELATIONS = """
+    static final String RELATIONS = """
             pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace AND n.nspname !~ '^pg_|^information_schema$' AND NOT c.relispartition
               AND c.oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')""";
 
@@ -176,6 +177,11 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                         .toList(),
                 functions.stream().map(function -> routine(function, functions)).toList(),
                 SessionZone.javaName(zone(connection, config)));
+    }
+
+    @Override
+    public ForeignAccess access() throws SQLException {
+        return PostgresAccess.read(connection);
     }
 
     /** By PostgreSQL's name. */

@@ -1,6 +1,7 @@
 package io.millrace.app.foreign;
 
 import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.base.SearchPath;
 import io.millrace.connect.Connector;
 import io.millrace.connect.ConnectorRegistry;
 import io.millrace.connect.OptionalLibraries;
@@ -124,6 +125,10 @@ public record ForeignServer(
                     null);
         }
         return new ForeignSchema(all.types(), tables);
+    }
+
+    boolean defines(StatementNames.Kind kind, String schema, String name) {
+        return taken.contains(StatementNames.Name.of(kind, SearchPath.qualified(schema, name)));
     }
 
     /** The schemas of the project that get a table of the database. */

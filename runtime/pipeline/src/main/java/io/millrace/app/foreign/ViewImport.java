@@ -1,60 +1,64 @@
 package io.millrace.app.foreign;
 
-import static java.util.Objects.requireNonNull;
-
 import io.millrace.app.check.Diagnostic;
 import io.millrace.app.check.OfflineProject;
 import io.millrace.base.SearchPath;
+import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
 import io.millrace.connect.feed.ForeignSchema.Routine;
 import io.millrace.connect.feed.ForeignSchema.View;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementNames;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns the views of a database into materialized views, each in a file of its own, with the SQL functions that they call. */
+/** Turns the views of a database into materialized views, each in a file of its own, with the SQL functions that they call and the policies of their tables. */
 public final class ViewImport {
     private final ForeignServer server;
     private final Map<String, Routine> routines = new HashMap<>();
 
-    /** By path. */
-    private final Map<String, String> texts = new TreeMap<>();
-
     private final Map<String, View> views = new TreeMap<>();
     private final Map<Routine, String> functionPaths = new HashMap<>();
     private final Map<String, String> skipped = new TreeMap<>();
-    private final Path folder;
+    private final NewFiles files;
 
     /**
      * What has been imported.
      *
      * @param files the text of each, by its path in the project
      * @param skipped why a view cannot run, by its name
+     * @param filtered the tables whose policies a view has, by its name
+     * @param closed why only operators can read a view, by its name
+     * @param access what to add to the {@link AccessFile}
      */
     public record Result(
-            Map<String, String> files, int views, Map<String, String> skipped, List<SqlWarning> warnings) {}
+            Map<String, String> files,
+            int views,
+            Map<String, String> skipped,
+            List<SqlWarning> warnings,
+            Map<String, Set<String>> filtered,
+            Map<String, String> closed,
+            String access) {}
+
+    /** What the database has. */
+    public record Found(ForeignSchema schema, ForeignSchema.Views views, ForeignAccess access) {}
 
     private ViewImport(ForeignServer server, Path folder) {
         this.server = server;
-        this.folder = folder;
+        this.files = new NewFiles(folder);
     }
 
     /**
@@ -62,7 +66,8 @@ public final class ViewImport {
      *
      * @param project with the server's tables
      */
-    public static Result of(ForeignServer server, ForeignSchema.Views found, OfflineProject project) {
+    public static Result of(ForeignServer server, Found database, OfflineProject project, boolean isNewProject) {
+        ForeignSchema.Views found = database.views();
         if (server.imports().stream().anyMatch(each -> !each.remote().equals(each.into()))) {
             throw new MillraceException(
                     ErrorCode.USAGE,
@@ -77,15 +82,26 @@ public final class ViewImport {
             if (server.imports().stream()
                             .anyMatch(each -> each.remote().equals(view.schema())
                                     && (each.isLimited() || each.includes(view.name())))
-                    && !all.isTaken(StatementNames.Kind.RELATION, view.schema(), view.name())) {
+                    && !server.defines(StatementNames.Kind.RELATION, view.schema(), view.name())) {
                 all.add(view, found.zone());
             }
         }
-        return all.plan(project);
-    }
-
-    private boolean isTaken(StatementNames.Kind kind, String schema, String name) {
-        return server.taken().contains(StatementNames.Name.of(kind, SearchPath.qualified(schema, name)));
+        Map<String, String> kept = new TreeMap<>();
+        List<SqlWarning> warnings = all.plan(project, kept);
+        AccessFile grants = new AccessFile(database.access(), isNewProject);
+        PolicyInputs inputs =
+                new PolicyInputs(database.access(), database.schema().tables());
+        ProtectionImport.Result protection =
+                new ProtectionImport(server, inputs, found.views(), grants, all.files).protect(all.views, project);
+        kept.putAll(protection.files());
+        return new Result(
+                kept,
+                all.views.size(),
+                all.skipped,
+                warnings,
+                protection.filtered(),
+                protection.closed(),
+                grants.statements(all.views.values(), protection.closed().keySet(), protection.roles()));
     }
 
     private void add(View view, String zone) {
@@ -103,7 +119,7 @@ public final class ViewImport {
         }
         needed.forEach(function -> functionPaths.computeIfAbsent(function, this::add));
         views.put(
-                addFile(
+                files.add(
                         "views",
                         nameOf(view),
                         "SET 'table.local-time-zone' = " + SqlToken.literal(zone) + ";\n\nCREATE MATERIALIZED VIEW "
@@ -118,27 +134,17 @@ public final class ViewImport {
         String schema = function.schema().equals(SearchPath.PUBLIC)
                 ? ""
                 : "CREATE SCHEMA IF NOT EXISTS " + Clause.quoted(function.schema()) + ";\n";
-        return addFile(
+        return files.add(
                 "functions",
                 SearchPath.qualified(function.schema(), function.name()),
                 schema + "\n" + function.statement() + ";\n");
-    }
-
-    private String addFile(String subfolder, String name, String sql) {
-        String stem = subfolder + "/" + name.replaceAll("[^\\w.-]|^\\.", "_").toLowerCase(Locale.ROOT);
-        String path = stem + ProjectFiles.ENDING;
-        for (int n = 2; texts.containsKey(path) || Files.exists(folder.resolve(path), LinkOption.NOFOLLOW_LINKS); n++) {
-            path = stem + "_" + n + ProjectFiles.ENDING;
-        }
-        texts.put(path, SchemaFile.DIALECT + SchemaFile.escaped(sql));
-        return path;
     }
 
     private Set<Routine> needs(List<String> calls, Set<Routine> found) {
         for (String id : calls) {
             Routine function = routines.get(id);
             if (function != null
-                    && !isTaken(StatementNames.Kind.FUNCTION, function.schema(), function.name())
+                    && !server.defines(StatementNames.Kind.FUNCTION, function.schema(), function.name())
                     && found.add(function)) {
                 var unused = needs(function.calls(), found);
             }
@@ -150,10 +156,10 @@ public final class ViewImport {
         return SearchPath.qualified(view.schema(), view.name());
     }
 
-    private Result plan(OfflineProject project) {
-        Map<String, String> kept = new TreeMap<>();
+    /** Leaves the views that can run, and adds their files. */
+    private List<SqlWarning> plan(OfflineProject project, Map<String, String> kept) {
         List<SqlWarning> warnings = new ArrayList<>();
-        Map<String, Diagnostic> errors = project.with(texts)
+        Map<String, Diagnostic> errors = project.with(files.texts())
                 .planFiles(views.keySet(), script -> warnings.addAll(SqlWarning.aboutResults(script.warnings())));
         views.forEach((path, view) -> {
             Diagnostic error = errors.get(path);
@@ -161,7 +167,7 @@ public final class ViewImport {
                 Stream.concat(
                                 Stream.of(path),
                                 needs(view.calls(), new HashSet<>()).stream().map(functionPaths::get))
-                        .forEach(file -> kept.put(file, requireNonNull(texts.get(file))));
+                        .forEach(file -> kept.put(file, files.text(file)));
             } else {
                 Path place = Path.of(error.position().file());
                 skipped.put(
@@ -181,6 +187,7 @@ public final class ViewImport {
                     .findFirst()
                     .ifPresent(input -> skipped.replace(nameOf(view), "It reads " + input));
         }
-        return new Result(kept, views.size() - errors.size(), skipped, warnings);
+        views.keySet().removeAll(errors.keySet());
+        return warnings;
     }
 }
