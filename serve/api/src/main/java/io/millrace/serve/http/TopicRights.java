@@ -6,6 +6,7 @@ import io.javalin.http.Context;
 import io.millrace.access.Access;
 import io.millrace.access.Claims;
 import io.millrace.base.Json;
+import io.millrace.data.MillraceException;
 import io.millrace.serve.alert.Alerting;
 import io.millrace.serve.log.DeadLetters;
 import io.millrace.serve.pipeline.StatusSampler;
@@ -88,7 +89,12 @@ final class TopicRights {
     /** @throws ApiException if the caller may not read the table at all */
     RowCondition rowsOf(Context context, TableDescriptor table) {
         UserRights rights = of(context);
-        RowCondition rows = rights.rowsOf(table);
+        RowCondition rows;
+        try {
+            rows = rights.rowsOf(table);
+        } catch (MillraceException e) { // the tables that a policy reads are still loading, or too large
+            throw new ApiException(503, "read_unavailable", String.valueOf(e.getMessage()), String.valueOf(e.hint()));
+        }
         if (rows == null) {
             throw refusal(rights, table);
         }

@@ -1,6 +1,8 @@
 package io.millrace.sql.table;
 
 import io.millrace.base.privileges.Privilege;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.serve.log.LogUnavailableException;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.rights.ViewReads;
@@ -72,7 +74,15 @@ public record TableRights(Supplier<UserRights> current, ServerRoles roles) {
     /** The rows that the session may read. Fails if it may not read the table at all. */
     public RowCondition rowsOf(TableDescriptor table) {
         UserRights rights = now();
-        RowCondition rows = rights.rowsOf(table);
+        RowCondition rows;
+        try {
+            rows = rights.rowsOf(table);
+        } catch (MillraceException e) { // the tables that a policy reads are still loading, or too large
+            throw new SqlFailure(
+                    e.code() == ErrorCode.EXHAUSTED ? SqlState.LIMIT_EXCEEDED : SqlState.SQL_UNAVAILABLE,
+                    String.valueOf(e.getMessage()),
+                    e.hint());
+        }
         if (rows == null) {
             throw refusal(rights, table);
         }
