@@ -221,7 +221,8 @@ class RunCommandTest {
 
     @Test
     void printsHelpAndVersionOnStandardOutput() {
-        assertThat(CommandRun.of("--help").out()).contains("run", "sql", "explain", "up", "demo", "Exit codes");
+        assertThat(CommandRun.of("--help").out())
+                .contains("run", "sql", "explain", "up", "demo", "Exit codes", "Change it:", "To begin:");
         CommandRun version = CommandRun.of("--version");
         assertThat(version.exitCode()).isZero();
         assertThat(version.out()).contains("Millrace ").contains("Flink 2.3").contains("Kafka 4");
