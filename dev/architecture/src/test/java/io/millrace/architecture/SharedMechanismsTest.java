@@ -147,6 +147,7 @@ class SharedMechanismsTest {
                 .containsOnly(
                         "CatalogOutline", // shows the option on the page, for SQL that may have no plan
                         "ClusterJar", // looks up any connector's factory
+                        "DeclaredReceivers", // looks up any connector, before the table is planned
                         "FeedPasswords", // looks up any connector
                         "FlinkDeployer", // stores the option
                         "ForeignServer", // looks up any connector of a server

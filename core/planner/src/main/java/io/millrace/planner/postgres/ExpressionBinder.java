@@ -8,6 +8,7 @@ import static io.millrace.optimizer.logical.Scalars.references;
 import static io.millrace.optimizer.logical.Scalars.sizeOf;
 
 import io.millrace.data.NearestName;
+import io.millrace.planner.postgres.SubqueryBinder.KeySubqueries;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Expr;
@@ -179,8 +180,8 @@ final class ExpressionBinder {
 
     private boolean returnsSet(String function) {
         return SetFunctions.has(function)
-                || PolicyCall.of(binding, scope, function)
-                        .filter(PolicyCall::returnsSet)
+                || PolicyForms.FunctionCall.of(binding, scope, function)
+                        .filter(PolicyForms.FunctionCall::returnsSet)
                         .isPresent();
     }
 
@@ -362,7 +363,8 @@ final class ExpressionBinder {
         } else if (isAggregate(call)) {
             return grouped(call);
         }
-        PolicyCall ofPolicy = PolicyCall.of(binding, scope, name).orElse(null);
+        PolicyForms.FunctionCall ofPolicy =
+                PolicyForms.FunctionCall.of(binding, scope, name).orElse(null);
         if (ofPolicy != null && call.modifiers().equals(Expr.Modifiers.NONE)) {
             Value result = ofPolicy.bind(bind(call.arguments()));
             if (ofPolicy.returnsSet() && selectList == null) {

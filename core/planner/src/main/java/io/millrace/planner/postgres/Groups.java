@@ -25,6 +25,7 @@ import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.planner.postgres.SubqueryBinder.KeySubqueries;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.value.BuiltIns;

@@ -12,6 +12,7 @@ import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Expression;
+import io.millrace.planner.postgres.SubqueryBinder.KeySubqueries;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.EarlierAliases;
 import io.millrace.planner.postgres.syntax.Expr;

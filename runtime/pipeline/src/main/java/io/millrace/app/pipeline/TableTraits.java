@@ -123,6 +123,10 @@ public final class TableTraits {
         return connectors().find(connector) instanceof FedConnector fed && fed.receivesUnread(hasOption);
     }
 
+    public boolean receivesUnread(PlannedTable table) {
+        return receivesUnread(table.connector(), table.options()::containsKey);
+    }
+
     /** See {@link FedConnector#receive}. */
     public Runnable receive(PlannedTable table, String bootstrapServers) throws InterruptedException {
         return ((FedConnector) Objects.requireNonNull(connector(table))).receive(connected(table, bootstrapServers));

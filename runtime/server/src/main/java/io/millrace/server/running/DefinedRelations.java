@@ -368,7 +368,7 @@ public final class DefinedRelations implements ProjectRelations {
         TableTraits traits = factory.plans().runtime().traits();
         for (PlannedTable source : query.sources()) {
             if (traits.isFed(source)
-                    && !traits.receivesUnread(source.connector(), source.options()::containsKey)
+                    && !traits.receivesUnread(source)
                     && factory.graph().shownVersions().values().stream()
                             .flatMap(script -> script.sources().stream())
                             .noneMatch(other -> traits.sharesFeed(source, other))) {
