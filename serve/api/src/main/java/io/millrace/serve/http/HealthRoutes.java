@@ -73,7 +73,7 @@ final class HealthRoutes {
             List<Troubled> pipelines,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Warning> tables) {}
 
-    record Warning(String name, String problem) {}
+    record Warning(String table, String problem) {}
 
     record Finding(String status, String problem) {}
 
