@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * When the server has settled, each reader gets exactly its rows. Options: {@code -Doracle.from}, {@code -Doracle.seeds} and {@code -Doracle.steps}.
  */
 @Tag("slow")
+@Tag("extended")
 class RandomProtectionTest {
     private static final List<String> READERS = List.of("ann", "bob", TOKEN);
     private static final List<String> GRANTEES = List.of("ann", "bob", "team", "public", TOKEN);
