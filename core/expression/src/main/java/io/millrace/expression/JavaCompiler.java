@@ -2,18 +2,33 @@ package io.millrace.expression;
 
 import io.millrace.data.NotNativeException;
 import io.millrace.expression.runtime.GeneratedCode;
+import java.io.IOException;
+import java.io.StringReader;
 import java.lang.reflect.Constructor;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.Supplier;
 import org.codehaus.commons.compiler.CompileException;
 import org.codehaus.commons.compiler.InternalCompilerException;
-import org.codehaus.janino.SimpleCompiler;
+import org.codehaus.commons.compiler.util.reflect.ByteArrayClassLoader;
+import org.codehaus.janino.ClassLoaderIClassLoader;
+import org.codehaus.janino.IClassLoader;
+import org.codehaus.janino.Parser;
+import org.codehaus.janino.Scanner;
+import org.codehaus.janino.UnitCompiler;
 
 /** Loads generated source, by Janino. */
 final class JavaCompiler {
     private static final ClassLoader CLASSES = new RememberingLoader(JavaCompiler.class.getClassLoader());
+
+    /** Janino's descriptions of the classes that generated code uses. They are costly to build, and not thread-safe. */
+    private static final Queue<IClassLoader> IDLE_TYPES =
+            new ArrayBlockingQueue<>(2 * Runtime.getRuntime().availableProcessors());
 
     private static final int MAX_CACHED = 256;
     private static final int MAX_CACHED_CHARS = 1 << 15;
@@ -40,15 +55,21 @@ final class JavaCompiler {
     }
 
     private static Constructor<?> compile(String className, String source) {
+        IClassLoader types =
+                Objects.requireNonNullElseGet(IDLE_TYPES.poll(), () -> new ClassLoaderIClassLoader(CLASSES));
         try {
-            SimpleCompiler compiler = new SimpleCompiler();
-            compiler.setDebuggingInformation(false, true, false); // lines: they tell which expression has failed
-            compiler.setParentClassLoader(CLASSES);
-            compiler.cook(source);
-            return compiler.getClassLoader().loadClass(className).getConstructor(Object[].class);
+            var unit = new Parser(new Scanner(null, new StringReader(source))).parseAbstractCompilationUnit();
+            Map<String, byte[]> classes = new HashMap<>();
+            // With line numbers, which tell which expression has failed.
+            new UnitCompiler(unit, types)
+                    .compileUnit(false, true, false, file -> classes.put(file.getThisClassName(), file.toByteArray()));
+            IDLE_TYPES.offer(types);
+            return new ByteArrayClassLoader(classes, CLASSES)
+                    .loadClass(className)
+                    .getConstructor(Object[].class);
         } catch (InternalCompilerException e) {
             throw new NotNativeException("expressions too long for one class of the JVM: " + innermost(e));
-        } catch (CompileException | ReflectiveOperationException e) {
+        } catch (CompileException | IOException | ReflectiveOperationException e) {
             throw new IllegalStateException("generated code does not compile: " + e.getMessage() + "\n" + source, e);
         }
     }
