@@ -35,7 +35,6 @@ import io.millrace.server.project.Notices;
 import io.millrace.server.project.Project;
 import io.millrace.server.project.RemotePipelines;
 import io.millrace.server.project.SqlFolder;
-import io.millrace.server.running.DeclaredReceivers;
 import io.millrace.server.running.DefinedRelations;
 import io.millrace.server.running.LeaderImage;
 import io.millrace.server.running.ProjectPipelineFactory;
@@ -94,7 +93,6 @@ public final class Service implements PipelineControl, AutoCloseable {
     private volatile @Nullable Started started;
     private volatile @Nullable ProjectChecks checks;
     private volatile @Nullable ProjectLoop loop;
-    private volatile @Nullable DeclaredReceivers receivers;
     private CatalogSettings settings = CatalogSettings.LOCAL;
     private final CatalogStore store = new CatalogStore();
     private final Startup startup = new Startup();
@@ -321,7 +319,6 @@ public final class Service implements PipelineControl, AutoCloseable {
                         expiry,
                         (name, given) -> order(name, its -> changing(its, given))));
         control.start(all, expiry, this::statuses);
-        receivers = DeclaredReceivers.start(factory, () -> isClosed ? null : catalog());
         startup.waitsFor(supervisors.keySet(), name -> isStarting(name) && !factory.servesTablesOf(name));
         image = new LeaderImage(
                 projectId(project, log),
@@ -490,7 +487,6 @@ public final class Service implements PipelineControl, AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        Optional.ofNullable(receivers).ifPresent(DeclaredReceivers::close);
         Optional.ofNullable(loop).ifPresent(ProjectLoop::close);
         store.close();
         elsewhere.close();

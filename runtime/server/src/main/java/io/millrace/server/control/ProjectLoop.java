@@ -31,6 +31,7 @@ import io.millrace.server.project.Notices;
 import io.millrace.server.project.ProjectPlans;
 import io.millrace.server.project.RemotePipelines;
 import io.millrace.server.project.SqlFolder;
+import io.millrace.server.running.DeclaredReceivers;
 import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.server.supervisor.Supervisor;
 import io.millrace.server.supervisor.SupervisorText;
@@ -71,6 +72,7 @@ public final class ProjectLoop implements AutoCloseable {
     private final Revisions revisions;
     private final HostedPipelines jobs;
     private final RemoteRebuilds rebuilds;
+    private final DeclaredReceivers receivers;
     private Map<String, List<PlannedTable>> shownElsewhere = Map.of();
 
     /** The pipelines that have run in a job of the native engine, and not here since. */
@@ -132,6 +134,7 @@ public final class ProjectLoop implements AutoCloseable {
                 text -> notices.say(null, text));
         this.files = new ProjectWatcher(factory.project(), elsewhere, factory.plans(), this::fileRead);
         this.jobs = new HostedPipelines(factory, supervisors, notices);
+        this.receivers = new DeclaredReceivers(factory);
         this.rebuilds = new RemoteRebuilds(
                 factory.project().folder(), elsewhere, new LocalLayers(factory), factory.servedTables()::holdOnly);
     }
@@ -265,10 +268,14 @@ public final class ProjectLoop implements AutoCloseable {
             if (isClosed) {
                 return;
             }
-            steps.attempt(FOLLOW_CATALOG, controller::advance);
+            // A job may start only when the catalog has it, so that another machine would know of it.
+            List<Runnable> acknowledgements = new ArrayList<>();
+            boolean knowsDeployments = steps.attempt(
+                    "read the deployments to clusters", () -> acknowledgements.add(elsewhere.acknowledgement()));
+            knowsDeployments &= steps.attempt(FOLLOW_CATALOG, controller::advance);
             followDecisions();
             // The files of an unfinished change may not fit each other, or their tables.
-            if (!factory.catalog().image().hasUnfinishedChange() && look()) {
+            if (!factory.catalog().image().hasUnfinishedChange() && look(knowsDeployments, acknowledgements)) {
                 steps.attempt(
                         "look for expired state",
                         () -> expiry.look(
@@ -289,18 +296,13 @@ public final class ProjectLoop implements AutoCloseable {
     }
 
     /** Returns whether all pipelines know the newest files and deployments. */
-    private boolean look() {
-        List<Runnable> acknowledgements = new ArrayList<>();
-        boolean knowsDeployments = steps.attempt("record the deployments to clusters", () -> {
-            acknowledgements.add(elsewhere.acknowledgement());
-            controller.advance(); // no job may start that another machine would not know of
-        });
+    private boolean look(boolean knowsDeployments, List<Runnable> acknowledgements) {
         List<CompletableFuture<Void>> requests = List.copyOf(fileRequests);
         boolean knowsFiles = steps.attempt(
                 "read the project's files", () -> enqueue(requests.isEmpty() ? files.look() : files.lookAtOnce()));
         publish();
-        knowsDeployments &= applyChanges();
-        boolean isCurrent = knowsDeployments && knowsFiles && unapplied.isEmpty();
+        boolean knowsJobs = applyChanges();
+        boolean isCurrent = knowsDeployments && knowsJobs && knowsFiles && unapplied.isEmpty();
         if (isCurrent) {
             steps.attempt(HAND_OVER, () -> {
                 rebuilds.update();
@@ -426,6 +428,7 @@ public final class ProjectLoop implements AutoCloseable {
     }
 
     private void takeUp(ProjectCatalog catalog) {
+        steps.attempt("start the sources that receive events", () -> receivers.follow(catalog));
         if (catalog.equals(lastCatalog)) {
             return;
         }
@@ -552,6 +555,7 @@ public final class ProjectLoop implements AutoCloseable {
             all = new ArrayList<>(supervisors.values());
         }
         controller.close();
+        receivers.close();
         decided.forEach(decision -> decision.answer().complete(null));
         all.forEach(Supervisor::end);
         all.forEach(Supervisor::close);

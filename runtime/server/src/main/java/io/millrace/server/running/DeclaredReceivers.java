@@ -1,7 +1,6 @@
 package io.millrace.server.running;
 
 import io.millrace.app.pipeline.TableTraits;
-import io.millrace.base.Threads;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.planner.ClientDdl;
@@ -15,8 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,54 +23,44 @@ import org.slf4j.LoggerFactory;
 /** Runs the feed of each declared table whose source keeps no events, such as a webhook, whether or not a pipeline reads it. */
 public final class DeclaredReceivers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredReceivers.class);
-    private static final long POLL_MILLIS = 200;
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
-    private static final long STOP_MILLIS = 10_000;
 
     private final ProjectPipelineFactory factory;
-    private final Supplier<@Nullable ProjectCatalog> catalogs;
-    private final Thread thread = Threads.daemon("declared-receivers", this::run);
 
-    // By table; for the thread alone.
-    private final Map<String, Receiver> running = new HashMap<>();
+    // By table.
+    private final Map<String, Receiver> running = new ConcurrentHashMap<>();
     private final Map<String, String> failures = new HashMap<>();
+
+    private @Nullable ProjectCatalog followed;
+    private long retryNanos;
+    private volatile boolean isClosed;
 
     /** @param file the path of the file that declares it */
     private record Receiver(String file, List<String> declaration, Runnable stop) {}
 
-    private DeclaredReceivers(ProjectPipelineFactory factory, Supplier<@Nullable ProjectCatalog> catalogs) {
+    public DeclaredReceivers(ProjectPipelineFactory factory) {
         this.factory = factory;
-        this.catalogs = catalogs;
     }
 
-    /** @param catalogs gives the project's newest SQL */
-    public static DeclaredReceivers start(ProjectPipelineFactory factory, Supplier<@Nullable ProjectCatalog> catalogs) {
-        DeclaredReceivers receivers = new DeclaredReceivers(factory, catalogs);
-        receivers.thread.start();
-        return receivers;
-    }
-
+    /** Starts and stops feeds to match the project's newest SQL, and retries those that have failed. For the control thread. */
     @SuppressWarnings("ReferenceEquality") // an edit makes a new catalog
-    private void run() {
-        ProjectCatalog followed = null;
-        long retryNanos = System.nanoTime();
+    public void follow(ProjectCatalog catalog) {
+        if (isClosed || (catalog == followed && (failures.isEmpty() || System.nanoTime() - retryNanos < 0))) {
+            return;
+        }
         try {
-            while (true) {
-                ProjectCatalog catalog = catalogs.get();
-                if (catalog != null
-                        && (catalog != followed || (!failures.isEmpty() && System.nanoTime() - retryNanos >= 0))) {
-                    follow(catalog);
-                    followed = catalog;
-                    retryNanos = System.nanoTime() + RETRY_PAUSE.toNanos();
-                }
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            }
+            update(catalog);
+            followed = catalog;
+            retryNanos = System.nanoTime() + RETRY_PAUSE.toNanos();
         } catch (InterruptedException e) {
-            running.values().forEach(receiver -> receiver.stop.run());
+            Thread.currentThread().interrupt();
+        }
+        if (isClosed) {
+            close();
         }
     }
 
-    private void follow(ProjectCatalog catalog) throws InterruptedException {
+    private void update(ProjectCatalog catalog) throws InterruptedException {
         List<String> declared = new ArrayList<>();
         for (var table : catalog.definitions().relations()) {
             if (table.isInUse() && catalog.runs(catalog.fileOf(table)) && receives(table.create())) {
@@ -87,13 +75,17 @@ public final class DeclaredReceivers implements AutoCloseable {
         }
         failures.keySet().retainAll(declared);
         for (String name : List.copyOf(running.keySet())) {
-            Optional.ofNullable(running.get(name))
-                    .filter(receiver -> !declared.contains(name) && !hasError(catalog, receiver.file))
-                    .ifPresent(receiver -> {
-                        running.remove(name);
-                        receiver.stop.run();
-                    });
+            if (!declared.contains(name)
+                    && Optional.ofNullable(running.get(name))
+                            .filter(receiver -> !hasError(catalog, receiver.file))
+                            .isPresent()) {
+                stop(name);
+            }
         }
+    }
+
+    private void stop(String name) {
+        Optional.ofNullable(running.remove(name)).ifPresent(receiver -> receiver.stop.run());
     }
 
     /** A typo must not close a route. */
@@ -145,11 +137,7 @@ public final class DeclaredReceivers implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
-        try {
-            thread.join(STOP_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        isClosed = true;
+        running.keySet().forEach(this::stop);
     }
 }
