@@ -647,6 +647,12 @@
         <version>33.5.0-jre</version>
       </dependency>
       <dependency>
+        <!-- Stored state has its sort keys: see IcuCollators before you change the version. -->
+        <groupId>com.ibm.icu</groupId>
+        <artifactId>icu4j</artifactId>
+        <version>78.1</version>
+      </dependency>
+      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>1.0.0</version>
