@@ -254,6 +254,28 @@ class Details(DbtCase):
         edit("models/next_year.yml", "type: int", "type: text")
         self.assertIn("data type mismatch", self.dbt("run -s next_year", fails=["next_year"]))
 
+    def test_a_package_for_postgres_with_several_threads(self):
+        """As packages do, each model reads the columns of its input from the catalog, while other models are being created."""
+        write("macros/staged.sql", """
+            {% macro staged(input) %}
+              select {% for column in adapter.get_columns_in_relation(input) %}{{ column.name }}, {% endfor %}
+              '{{ target.type }}' as target from {{ input }}
+            {% endmacro %}""")
+        for n in range(4):
+            write(f"models/raw_{n}.sql", f"select {n} as id, 'x' as name")
+            write(f"models/staged_{n}.sql", "{{ config(materialized='table' if target.type == 'postgres' else 'view') }}"
+                  + "{{ staged(ref('raw_%d')) }}" % n)
+        self.dbt("run -s +staged_0")
+        self.assert_rows("dev.staged_0", (0, "x", "millrace"))
+        edit("profiles.yml", "schema: dev,", "schema: packaged, target_type: postgres,")
+        try:
+            self.dbt("run -s", *(f"+staged_{n}" for n in range(4)))
+        finally:
+            edit("profiles.yml", "schema: packaged, target_type: postgres,", "schema: dev,")
+        for n in range(4):
+            self.assert_rows(f"packaged.staged_{n}", (n, "x", "postgres"))
+        self.assertEqual([(4,)], sql("select count(*) from pg_matviews where schemaname = 'packaged'"))
+
     def test_sinks_reach_only_what_is_open_to_clients(self):
         kafka = {"connector": "kafka", "topic": "t", "format": "json"}
         sinks = {

@@ -4,6 +4,7 @@ from dbt.adapters.base import AdapterPlugin
 from dbt.adapters.factory import FACTORY
 from dbt.adapters.millrace.adapter import MillraceAdapter
 from dbt.adapters.millrace.connections import MillraceCredentials
+from dbt.config.profile import Profile
 from dbt.include.millrace import PACKAGE_PATH
 
 Plugin = AdapterPlugin(adapter=MillraceAdapter, credentials=MillraceCredentials, include_path=PACKAGE_PATH)
@@ -20,3 +21,19 @@ def _dispatch_prefixes(name):
 
 
 FACTORY.get_adapter_type_names = _dispatch_prefixes
+
+_declared_target = Profile.to_target_dict
+
+
+def _target(profile):
+    """Gives `target.type` the profile's `target_type`, since packages compare it with a fixed list of databases.
+
+    dbt chooses the adapter and its materializations by the type of the credentials, which stays.
+    """
+    target = _declared_target(profile)
+    if isinstance(profile.credentials, MillraceCredentials):
+        target["type"] = profile.credentials.target_type
+    return target
+
+
+Profile.to_target_dict = _target

@@ -2,7 +2,7 @@
 
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Optional
+from typing import Literal, Optional
 
 import psycopg2
 from dbt.adapters.contracts.connection import AdapterResponse, ConnectionState, Credentials
@@ -37,6 +37,7 @@ class MillraceCredentials(Credentials):
     retries: int = 1
     statement_timeout: str = "1h"
     search_path: str = "public"
+    target_type: Literal["millrace", "postgres"] = "millrace"
 
     _ALIASES = {"dbname": "database", "pass": "password"}
 
@@ -49,7 +50,8 @@ class MillraceCredentials(Credentials):
         return self.host
 
     def _connection_keys(self):
-        return ("host", "port", "user", "database", "schema", "sslmode", "statement_timeout", "search_path")
+        # dbt parses the project again when one of these changes.
+        return ("host", "port", "user", "database", "schema", "sslmode", "statement_timeout", "search_path", "target_type")
 
 
 class ServerError(DbtDatabaseError):
