@@ -2,6 +2,7 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.RequiredProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,6 +95,61 @@ class PythonFunctionsTest {
         }
         project.with("functions/identities.py", code.toString());
         assertPasses(steps.toString());
+    }
+
+    @Test
+    void aFunctionSeesItsWholeFolder() throws IOException {
+        project.with("functions/fares.py", """
+                        import pickle
+                        from pathlib import Path
+                        from millrace import function
+
+                        @function
+                        def fare(zone: int) -> int:
+                            special = Path(__file__).parent / f"zone_{zone}.json"
+                            return pickle.loads(b"cfeatures\\ndouble\\n.")(int(special.read_text())) if special.exists() else 10
+                        """)
+                .with("functions/features.py", "def double(n): return 2 * n")
+                .with("functions/zone_1.json", "25")
+                .with("functions/zone_3.json", " ".repeat(11 << 20) + "1")
+                .with("v.sql", "CREATE MATERIALIZED VIEW v AS SELECT id, fare(id) FROM t;");
+        assertPasses("""
+                INSERT INTO t VALUES (1), (2), (3);
+                EXPECT v VALUES (1, 50), (2, 10);
+                EXPECT DEAD LETTERS 'functions/zone_3.json is not available';
+                """);
+    }
+
+    @Test
+    void theMissingValuesOfPandasAreNull() throws IOException {
+        Path interpreter = folder.resolve(".venv/bin/python");
+        Files.delete(interpreter);
+        Files.createSymbolicLink(
+                interpreter,
+                RequiredProgram.findFromCondaForge("pandas pyarrow-core", "frames/bin/python")
+                        .toAbsolutePath());
+        project.with("functions/frames.py", """
+                        import datetime, pandas
+                        from millrace import function
+
+                        @function(int, returns=str, arrays="numpy")
+                        def label(ids): return pandas.Series(ids).map({1: "one"})
+                        @function(int, returns=bool, arrays="numpy")
+                        def flag(ids): return list(pandas.Series(ids).map({1: True}).astype("boolean"))
+                        @function(int, returns=int)
+                        def whole(id): return pandas.Series({1: 7.0, 2: None})[id]
+                        @function(int, returns="timestamp")
+                        def moment(id): return pandas.to_datetime({1: "2026-01-01"}.get(id, "NaT"))
+                        @function(int, returns=float)
+                        def ratio(id): return float("nan") if id == 1 else pandas.NA
+                        """)
+                .with(
+                        "v.sql",
+                        "CREATE MATERIALIZED VIEW v AS SELECT id, label(id), flag(id), whole(id), moment(id), ratio(id)::text FROM t;");
+        assertPasses("""
+                INSERT INTO t VALUES (1), (2);
+                EXPECT v VALUES (1, 'one', true, 7, '2026-01-01 00:00:00', 'NaN'), (2, NULL, NULL, NULL, NULL, NULL);
+                """);
     }
 
     @Test

@@ -13,6 +13,8 @@ import uuid
 
 import pyarrow as pa
 
+NEVER_MISSING = frozenset((str, int, bool, bytes, list, tuple, dict))
+
 
 @dataclasses.dataclass
 class Type:
@@ -22,8 +24,14 @@ class Type:
     encode: object
     decode: object = None
 
+    def __post_init__(self):
+        # NaN is a value of these, or of the one column of a row.
+        self.has_nan = pa.types.is_floating(self.arrow) or pa.types.is_struct(self.arrow)
+
     def encoded(self, value):
-        return None if value is None else self.encode(value)
+        if value is None or (type(value) not in NEVER_MISSING and is_missing(value, self.has_nan)):
+            return None
+        return self.encode(value)
 
     def decoded(self, value):
         return value if value is None or self.decode is None else self.decode(value)
@@ -52,6 +60,14 @@ class Type:
                 return values.cast(self.arrow)
             values = values.to_pylist()
         return pa.array([self.encoded(value) for value in elements(values)], self.arrow)
+
+
+def is_missing(value, has_nan):
+    """Whether it is one of the values by which pandas and NumPy mark what is missing. Neither need be installed."""
+    name = type(value).__name__
+    if isinstance(value, float) or name in ("float16", "float32"):
+        return not has_nan and value != value
+    return name in ("NAType", "NaTType") or (name in ("datetime64", "timedelta64") and value != value)
 
 
 def is_numpy_vector(values):
@@ -131,6 +147,8 @@ def timestamp(has_zone):
 
 
 def json_part(value):
+    if is_missing(value, True):
+        return None
     if hasattr(value, "tolist"):
         return value.tolist()
     raise mismatch(value, "a JSON value")

@@ -15,6 +15,7 @@ import types
 from millrace_signatures import DefinitionError, check_callable, options_of, signature_of
 
 GREETING = b"\nmillrace worker 1\n"
+LEFT_OUT = ".millrace-left-out"
 LENGTHS = struct.Struct("<II")
 MAX_MESSAGE_CHARS = 1_000
 MIN_PYARROW = 14
@@ -36,7 +37,7 @@ def describe_error(error):
         module = error.name.partition(".")[0]
         described["hint"] = install_hint(PACKAGES.get(module, module))
     elif isinstance(error, FileNotFoundError):
-        described["hint"] = "A function sees the files in functions/ whose names or folders its code has in quotes."
+        described["hint"] = "A function runs in a copy of functions/, without its hidden files and those in SQL or Java."
     for file, line in places:
         if file.startswith(ROOT):
             described.update(file=file[len(ROOT) :].replace(os.sep, "/"), line=line)
@@ -47,6 +48,25 @@ def install_hint(package):
     if sys.prefix == sys.base_prefix and not os.path.isdir(os.path.join(sys.prefix, "conda-meta")):
         return f"In the project's folder, run: python3 -m venv .venv && .venv/bin/pip install {package}"
     return f"Install it: {sys.executable} -m pip install {package}"
+
+
+def refuse_left_out_files():
+    """A file that does not fit the copy is there, but empty. FunctionFolder.java lists them."""
+    if not os.path.exists(ROOT + LEFT_OUT):
+        return
+    with open(ROOT + LEFT_OUT, encoding="utf-8") as names:
+        paths = {os.path.normpath(ROOT + name) for name in names.read().splitlines()}
+
+    def check(event, arguments):
+        if event == "open" and not isinstance(arguments[0], int):
+            path = os.path.abspath(os.fsdecode(arguments[0]))
+            if path in paths:
+                raise DefinitionError(
+                    f"{path} is not available, because the folder's files exceed 10 MB",
+                    "Keep large data outside functions/, and open it by its absolute path.",
+                )
+
+    sys.addaudithook(check)
 
 
 def import_file(name):
@@ -91,6 +111,7 @@ class Worker:
         if int(pyarrow.__version__.partition(".")[0]) < MIN_PYARROW:
             raise DefinitionError(f"pyarrow {pyarrow.__version__} is too old", install_hint("--upgrade pyarrow"))
         sys.path.append(ROOT)
+        refuse_left_out_files()
         if request["inline"]:
             self.module = import_statement(request["module"], **request["inline"])
         else:

@@ -22,13 +22,16 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,14 +42,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The folder {@code functions} of a project. A file is read once, when it is first needed, and no code runs. Thread-safe.
  *
- * <p>A function consists of its own file and of those that this names, directly or not: imported modules, classes, and the files and folders whose
- * names it has in quotes. It runs on a copy of only these, so it cannot depend on a file whose change would go unnoticed.
+ * <p>A function runs on a copy of its files, so it cannot depend on one whose change would go unnoticed. Python can compute the name of any file or
+ * module, so its copy is the whole folder. A function in Java has the classes that it names, directly or not, and the files and folders whose names these
+ * have in quotes.
  */
 public final class FunctionFolder {
     public static final FunctionFolder NONE = new FunctionFolder(Path.of(""), List.of(), Map.of());
 
     /** For all files of one function; each stored plan has a copy. */
     private static final int MAX_BYTES = 10 << 20;
+
+    /** Lists the files that are empty in the copy, because they do not fit. The worker refuses to open them. */
+    private static final String LEFT_OUT = ".millrace-left-out";
 
     private static final int MAX_FILES = 2_000;
     private static final int MAX_DEPTH = 10;
@@ -180,12 +187,54 @@ public final class FunctionFolder {
         }
         String target = statement.literalsAfter("AS").get(0);
         if (statement.isPythonFunction()) {
-            return statement.using(closure(
-                    PYTHON,
+            return statement.using(wholeFolder(
                     PythonStatement.isInline(statement) ? target : "import " + target.replaceFirst("\\..*", "")));
         }
         SourceFiles sources = closure(JAVA, target.replaceAll(".*\\.|\\$.*", ""));
         return sources.files().isEmpty() && sources.problem() == null ? statement : statement.using(sources);
+    }
+
+    /** If the folder is too large, the files that the code names come first, and then the smallest. The others are listed in {@link #LEFT_OUT}. */
+    private SourceFiles wholeFolder(String code) {
+        List<String> all = paths.stream().filter(path -> !path.endsWith(JAVA)).toList();
+        boolean fits =
+                paths.size() <= MAX_FILES && all.stream().mapToLong(this::size).sum() <= MAX_BYTES;
+        SourceFiles named = fits ? SourceFiles.of(project, Map.of(), null) : closure(PYTHON, code);
+        if (named.problem() != null || paths.size() > MAX_FILES) {
+            return named;
+        }
+        return closures.computeIfAbsent(List.of("all", named.digest()), key -> filled(named.files(), all));
+    }
+
+    private SourceFiles filled(Map<String, byte[]> first, List<String> all) {
+        Map<String, byte[]> files = new TreeMap<>(first);
+        long room = MAX_BYTES - first.keySet().stream().mapToLong(this::size).sum();
+        SortedSet<String> leftOut = new TreeSet<>();
+        for (String path : all.stream()
+                .filter(each -> !first.containsKey(each))
+                .sorted(Comparator.comparingLong(this::size))
+                .toList()) {
+            room -= size(path);
+            try {
+                files.put(path, room < 0 ? new byte[0] : read(path));
+            } catch (IOException e) {
+                return SourceFiles.of(project, Map.of(), "functions/" + path + " cannot be read: " + e);
+            }
+            if (room < 0) {
+                leftOut.add(path);
+            }
+        }
+        if (!leftOut.isEmpty()) {
+            files.put(LEFT_OUT, String.join("\n", leftOut).getBytes(UTF_8));
+        }
+        return SourceFiles.of(project, files, null);
+    }
+
+    private long size(String path) {
+        byte[] content = contents.get(path);
+        return content != null
+                ? content.length
+                : project.resolve(SourceFiles.FOLDER).resolve(path).toFile().length();
     }
 
     /** @param language the ending of its source files */
