@@ -692,3 +692,32 @@ jsonb_path_exists(js, 'strict $.a')
 jsonb_path_match(js, '$[*] < 2')
 js @? 'strict $[1]'
 js @@ '$.a'
+-- Infinite dates and timestamps
+isfinite(until)
+isfinite(ends) AND isfinite(endstz) AND isfinite(k * interval '1 day')
+until = 'infinity' OR ends > until OR endstz <= '-Infinity'
+until + 1
+until - interval '1 month'
+until + tm
+ends - interval '1 hour' = ends
+endstz + interval '1 day'
+until::text || ends::text || endstz::text
+until::text::date
+ends::timestamp(0)
+ends::date
+ends::timestamptz
+endstz::date
+(endstz AT TIME ZONE 'Asia/Tokyo')::timestamp(3)::time
+date_trunc('month', ends)
+date_trunc('week', endstz)
+date_bin('15 minutes', ends, '2026-01-01')
+until - date '2026-01-01'
+ends - timestamp '2026-01-01'
+extract(month FROM until)
+extract(hour FROM ends)
+? extract(year FROM ends)
+? extract(epoch FROM endstz)
+to_char(ends, 'YYYY')
+to_jsonb(ARRAY[endstz, 'infinity'])
+least(until, d)
+coalesce(ends, 'infinity')

@@ -88,9 +88,9 @@ public final class ClientText {
         return parsed;
     }
 
-    /** Empty unless it is about a type or a domain. */
+    /** Empty unless it is about a type, a domain or a collation. */
     public Optional<SqlStatement> typeStatement() {
-        if (!is(1, "type") && !is(1, "domain")) {
+        if (!is(1, "type") && !is(1, "domain") && !is(1, "collation")) {
             return Optional.empty();
         }
         if (is(0, "drop") && tokens.stream().anyMatch(token -> token.is(","))) {

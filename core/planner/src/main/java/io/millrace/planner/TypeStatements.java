@@ -30,6 +30,9 @@ public final class TypeStatements {
         boolean exists = before.byName().containsKey(name);
 
         if (statement.kind() == StatementKind.CREATE_TYPE && exists) {
+            if (statement.hasLeading("IF")) {
+                return before;
+            }
             throw subject.error("Type '" + name + "' is defined twice", "Keep one definition.");
         } else if (statement.kind() == StatementKind.DROP) {
             if (!exists && !statement.hasLeading("IF")) {

@@ -25,7 +25,19 @@ public final class PostgresServer implements AutoCloseable {
      * @param settings as in {@code postgresql.conf}, such as {@code wal_level=logical}
      */
     public static PostgresServer start(String... settings) throws Exception {
-        return start(PostgresServer::initialize, RequiredProgram.find("postgresql", "postgres"), settings);
+        return start(
+                (programs, data) -> initialize(programs, data, "--no-locale"),
+                RequiredProgram.find("postgresql", "postgres"),
+                settings);
+    }
+
+    /** The same with a default collation of ICU, such as {@code en-US}. */
+    public static PostgresServer startWithIcu(String locale, String... settings) throws Exception {
+        return start(
+                (programs, data) -> initialize(
+                        programs, data, "--locale=C.utf8", "--locale-provider=icu", "--icu-locale=" + locale),
+                RequiredProgram.find("postgresql", "postgres"),
+                settings);
     }
 
     /** The same with a copy of a data directory, which any user must be able to read. Needs the major version that wrote it. */
@@ -45,15 +57,16 @@ public final class PostgresServer implements AutoCloseable {
         void create(Path programs, String path) throws Exception;
     }
 
-    private static void initialize(Path programs, String data) throws Exception {
-        ServerProcess.run(List.of(
+    private static void initialize(Path programs, String data, String... locale) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
                 programs.resolve("initdb").toString(),
                 "--pgdata=" + data,
                 "--username=" + USER,
                 "--auth=trust",
                 "--encoding=UTF8",
-                "--no-locale",
                 "--no-sync"));
+        command.addAll(List.of(locale));
+        ServerProcess.run(command);
     }
 
     private static PostgresServer start(DataDirectory directory, Path found, String... settings) throws Exception {

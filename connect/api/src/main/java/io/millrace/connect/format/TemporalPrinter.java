@@ -1,5 +1,6 @@
 package io.millrace.connect.format;
 
+import io.millrace.data.InfiniteTime;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -40,7 +41,11 @@ public final class TemporalPrinter {
     /** Writes {@code yyyy-MM-dd}. */
     public void date(int daysSinceEpoch, ByteSink into) {
         if (daysSinceEpoch < FIRST_DAY || daysSinceEpoch >= LAST_DAY) {
-            into.put(LocalDate.ofEpochDay(daysSinceEpoch).toString().getBytes(StandardCharsets.US_ASCII));
+            InfiniteTime infinite = InfiniteTime.ofDays(daysSinceEpoch);
+            String text = infinite != null
+                    ? infinite.text()
+                    : LocalDate.ofEpochDay(daysSinceEpoch).toString();
+            into.put(text.getBytes(StandardCharsets.US_ASCII));
             return;
         }
         // The proleptic Gregorian calendar, with years that begin in March.
@@ -76,6 +81,11 @@ public final class TemporalPrinter {
     public void timestamp(long millis, int nanoOfMillisecond, boolean utc, ByteSink into) {
         long minute = Math.floorDiv(millis, MILLIS_PER_MINUTE);
         if (minute < FIRST_DAY * MINUTES_PER_DAY || minute >= LAST_DAY * MINUTES_PER_DAY) {
+            InfiniteTime infinite = InfiniteTime.ofMillis(millis);
+            if (infinite != null) {
+                into.put(infinite.text().getBytes(StandardCharsets.US_ASCII));
+                return;
+            }
             LocalDateTime timestamp = LocalDateTime.ofEpochSecond(
                     Math.floorDiv(millis, 1000L),
                     (int) Math.floorMod(millis, 1000L) * NANOS_PER_MILLI + nanoOfMillisecond,

@@ -1,6 +1,7 @@
 package io.millrace.connect.format;
 
 import io.millrace.data.ByteSearch;
+import io.millrace.data.InfiniteTime;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -121,7 +122,11 @@ public final class TemporalText {
         if (days != Integer.MIN_VALUE) {
             return days;
         }
-        return Math.toIntExact(LocalDate.parse(text(in, from, to), DATE).toEpochDay());
+        String text = text(in, from, to);
+        InfiniteTime infinite = InfiniteTime.parse(text);
+        return infinite != null
+                ? infinite.days()
+                : Math.toIntExact(LocalDate.parse(text, DATE).toEpochDay());
     }
 
     /**
@@ -203,6 +208,11 @@ public final class TemporalText {
     }
 
     private void readOther(String text, boolean instant) {
+        InfiniteTime infinite = InfiniteTime.parse(text);
+        if (infinite != null) {
+            set(infinite.millis(), 0);
+            return;
+        }
         TemporalAccessor parsed = TIMESTAMP.parse(text);
         if (parsed.isSupported(ChronoField.OFFSET_SECONDS) != instant) {
             throw new DateTimeException(instant ? "no offset" : "an offset");

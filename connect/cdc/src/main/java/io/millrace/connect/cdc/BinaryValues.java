@@ -42,7 +42,7 @@ final class BinaryValues {
     private BinaryValues() {}
 
     /** Null for the types that {@link LogValues} has to convert. */
-    static @Nullable Decoder decoder(int oid, int modifier) {
+    static @Nullable Decoder decoder(int oid, int modifier, InfiniteValues infinite) {
         return switch (oid) {
             case Oid.BOOL -> value -> NODES.booleanNode(value.get() != 0);
             case Oid.INT2 -> value -> NODES.numberNode(value.getShort());
@@ -56,11 +56,11 @@ final class BinaryValues {
             case Oid.UUID -> value -> NODES.textNode(new UUID(value.getLong(), value.getLong()).toString());
             case Oid.BYTEA ->
                 value -> NODES.binaryNode(value.array(), value.arrayOffset() + value.position(), value.remaining());
-            case Oid.DATE -> value -> NODES.textNode(PostgresValues.date(EPOCH.plusDays(value.getInt())));
-            case Oid.TIMESTAMP ->
-                value -> NODES.textNode(timestamp(value.getLong()).toString());
+            case Oid.DATE ->
+                value -> PostgresValues.json("date", PostgresValues.date(EPOCH.plusDays(value.getInt())), infinite);
+            case Oid.TIMESTAMP -> value -> NODES.textNode(timestamp(value.getLong(), infinite));
             case Oid.TIMESTAMPTZ ->
-                value -> NODES.textNode(instant(value.getLong(), modifier < 0 ? MICRO_DIGITS : modifier));
+                value -> NODES.textNode(instant(value.getLong(), modifier < 0 ? MICRO_DIGITS : modifier, infinite));
             case Oid.NUMERIC -> hasUsualScale(modifier) ? value -> NODES.textNode(numeric(value, modifier >= 0)) : null;
             default -> null;
         };
@@ -71,10 +71,13 @@ final class BinaryValues {
                 value.array(), value.arrayOffset() + value.position(), value.remaining(), StandardCharsets.UTF_8);
     }
 
+    private static String timestamp(long micros, InfiniteValues infinite) {
+        return isInfinite(micros)
+                ? infinite.text(micros > 0, "timestamp")
+                : timestamp(micros).toString();
+    }
+
     private static LocalDateTime timestamp(long micros) {
-        if (isInfinite(micros)) {
-            return micros > 0 ? DatabaseJson.LAST_MOMENT : DatabaseJson.FIRST_MOMENT;
-        }
         return LocalDateTime.ofEpochSecond(
                 EPOCH_SECONDS + Math.floorDiv(micros, MICROS_PER_SECOND),
                 Math.floorMod(micros, MICROS_PER_SECOND) * 1_000,
@@ -86,11 +89,11 @@ final class BinaryValues {
     }
 
     /** Debezium writes as many fractional digits as the column has. */
-    private static String instant(long micros, int digits) {
-        LocalDateTime time = timestamp(micros);
+    private static String instant(long micros, int digits, InfiniteValues infinite) {
         if (isInfinite(micros)) {
-            return time + "Z";
+            return infinite.text(micros > 0, "timestamptz");
         }
+        LocalDateTime time = timestamp(micros);
         StringBuilder text = new StringBuilder(32).append(time.toLocalDate());
         appendPadded(text.append('T'), time.getHour(), 100);
         appendPadded(text.append(':'), time.getMinute(), 100);

@@ -27,7 +27,13 @@ interface Catalog extends AutoCloseable {
             List<SourceTable> tables,
             List<Finding> findings,
             @Nullable String gap,
-            boolean hasNumericIntervals) {}
+            boolean hasNumericIntervals,
+            InfiniteValues infinite) {
+        Inspection(
+                List<SourceTable> tables, List<Finding> findings, @Nullable String gap, boolean hasNumericIntervals) {
+            this(tables, findings, gap, hasNumericIntervals, InfiniteValues.BOUNDS);
+        }
+    }
 
     /** The result of {@link #complete}. */
     enum Completion {

@@ -66,7 +66,8 @@ final class ChangeRecords {
     private static final Pattern INTERVAL =
             Pattern.compile("P(-?\\d+)Y(-?\\d+)M(-?\\d+)DT(-?\\d+)H(-?\\d+)M(-?[\\d.]+)S");
 
-    private static final DatabaseJson FORM = new DatabaseJson();
+    private static final DatabaseJson FORM = new DatabaseJson(InfiniteValues.BOUNDS);
+    private static final DatabaseJson WITH_INFINITY = new DatabaseJson(InfiniteValues.WORDS);
 
     private final Catalog catalog;
 
@@ -217,15 +218,19 @@ final class ChangeRecords {
     }
 
     private static JsonNode value(StreamTable table, Struct row, Field column) {
-        return value(row, column, table.inspection != null && table.inspection.hasNumericIntervals());
+        return value(
+                row,
+                column,
+                table.inspection != null && table.inspection.hasNumericIntervals(),
+                table.selection.infinite());
     }
 
-    static JsonNode value(Struct row, Field column, boolean hasNumericIntervals) {
+    static JsonNode value(Struct row, Field column, boolean hasNumericIntervals, InfiniteValues infinite) {
         Object value = row.getWithoutDefault(column.name());
         if (value != null && Interval.SCHEMA_NAME.equals(column.schema().name()) && hasNumericIntervals) {
             return micros(value.toString());
         }
-        return FORM.of(column.schema(), value);
+        return (infinite == InfiniteValues.WORDS ? WITH_INFINITY : FORM).of(column.schema(), value);
     }
 
     /** As Debezium computes it; its own setting would apply to all tables of the stream. */

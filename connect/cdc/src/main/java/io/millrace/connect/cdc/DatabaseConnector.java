@@ -140,7 +140,8 @@ abstract class DatabaseConnector extends FedConnector implements SchemaSource {
                 config,
                 table -> config(new TableOptions(table)),
                 catalog -> catalog instanceof PostgresCatalog postgres
-                        ? new PostgresSchemaReader(postgres, config)
+                        ? new PostgresSchemaReader(
+                                postgres, config, Boolean.parseBoolean(server.get(PostgresConnector.COLLATIONS.key())))
                         : new MysqlSchemaReader(catalog, config));
     }
 

@@ -20,11 +20,6 @@ final class DatabaseJson extends ConnectJson {
     /** The name of a schema whose values are the digits of an integer of any size. */
     static final String INTEGER = "io.millrace.Integer";
 
-    /** What PostgreSQL's {@code infinity} and {@code -infinity} become: the bounds of Flink's types. */
-    static final LocalDateTime LAST_MOMENT = LocalDateTime.of(9999, 12, 31, 23, 59, 59, 999_999_000);
-
-    static final LocalDateTime FIRST_MOMENT = LocalDateTime.of(1, 1, 1, 0, 0);
-
     /** Debezium gives an infinite timestamp as a count beyond this, in every unit. */
     private static final long INFINITE = 9_223_372_000_000_000_000L;
 
@@ -32,12 +27,19 @@ final class DatabaseJson extends ConnectJson {
     private static final long NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MILLIS = 1_000;
 
+    private final InfiniteValues infinite;
+
+    DatabaseJson(InfiniteValues infinite) {
+        this.infinite = infinite;
+    }
+
     @Override
     protected @Nullable JsonNode ofNamed(String schemaName, Object value) {
         if (schemaName.equals(INTEGER)) {
             return BigIntegerNode.valueOf(new BigInteger(value.toString()));
         } else if (schemaName.startsWith(PostgresValues.SCHEMA_PREFIX)) {
-            return PostgresValues.json(schemaName.substring(PostgresValues.SCHEMA_PREFIX.length()), value.toString());
+            return PostgresValues.json(
+                    schemaName.substring(PostgresValues.SCHEMA_PREFIX.length()), value.toString(), infinite);
         }
         return super.ofNamed(schemaName, value);
     }
@@ -46,7 +48,7 @@ final class DatabaseJson extends ConnectJson {
     protected @Nullable String text(String schemaName, Object value) {
         if (schemaName.equals("io.debezium.time.ZonedTimestamp")
                 && value.toString().endsWith("infinity")) {
-            return (value.toString().startsWith("-") ? FIRST_MOMENT : LAST_MOMENT) + "Z";
+            return infinite.text(!value.toString().startsWith("-"), "timestamptz");
         }
         if (!(value instanceof Number number)) {
             return super.text(schemaName, value);
@@ -77,9 +79,9 @@ final class DatabaseJson extends ConnectJson {
     }
 
     /** A time on the wall: databases store it without a zone, and so does the column. */
-    private static String timestamp(long count, long perSecond) {
+    private String timestamp(long count, long perSecond) {
         if (count > INFINITE || count < -INFINITE) {
-            return (count > 0 ? LAST_MOMENT : FIRST_MOMENT).toString();
+            return infinite.text(count > 0, "timestamp");
         }
         long nanos = Math.floorMod(count, perSecond) * (NANOS / perSecond);
         return LocalDateTime.ofEpochSecond(Math.floorDiv(count, perSecond), (int) nanos, ZoneOffset.UTC)

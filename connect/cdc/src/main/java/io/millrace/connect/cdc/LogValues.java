@@ -65,7 +65,7 @@ final class LogValues {
     }
 
     /** Decodes the result of {@link #expression}. */
-    BinaryValues.Decoder decoder(TableId table, String name, int oid, int modifier, boolean hasNumericIntervals) {
+    BinaryValues.Decoder decoder(TableId table, String name, int oid, int modifier, Catalog.Inspection inspection) {
         PostgresType type = types.get(oid);
         Column column = column(name, type, modifier);
         TableSchema schema = schemas.create(
@@ -78,7 +78,11 @@ final class LogValues {
         return text -> {
             Object value = PgOutputReplicationMessage.getValue(
                     name, type, column.typeExpression(), BinaryValues.text(text), () -> connection, true, types);
-            return ChangeRecords.value(schema.valueFromColumnData(new Object[] {value}), field, hasNumericIntervals);
+            return ChangeRecords.value(
+                    schema.valueFromColumnData(new Object[] {value}),
+                    field,
+                    inspection.hasNumericIntervals(),
+                    inspection.infinite());
         };
     }
 

@@ -204,7 +204,8 @@ final class PostgresCatalog implements Catalog {
                 found.describe(publication(), printedColumns(), isNumeric),
                 findings,
                 hasGap ? "the publication did not carry all its changes" : null,
-                isNumeric);
+                isNumeric,
+                selection.infinite());
     }
 
     private PostgresTables find(Selection selection) throws SQLException {
@@ -517,7 +518,8 @@ final class PostgresCatalog implements Catalog {
                     column,
                     PostgresValues.json(
                             asText.contains(column) ? "text" : typeName(table, column),
-                            current.values().get("c" + i)));
+                            current.values().get("c" + i),
+                            table.infinite()));
         }
         if (current == null) {
             return Completion.ROW_IS_GONE;

@@ -29,6 +29,14 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
     private static final ConfigOption<String> SLOT = DatabaseOptions.text("slot.name");
     private static final ConfigOption<String> PLUGIN =
             ConfigOptions.key("decoding.plugin.name").stringType().defaultValue("pgoutput");
+    /** Whether an import brings the database's collations. It is off for projects that are older than these. */
+    static final ConfigOption<Boolean> COLLATIONS =
+            ConfigOptions.key("scan.collations").booleanType().defaultValue(false);
+
+    /** Whether infinite dates and timestamps stay so; see {@link InfiniteValues}. */
+    static final ConfigOption<Boolean> INFINITY =
+            ConfigOptions.key("scan.infinity").booleanType().defaultValue(false);
+
     private static final ConfigOption<String> CHANGELOG = DatabaseOptions.text("changelog-mode");
     private static final ConfigOption<String> START =
             ConfigOptions.key("scan.startup.mode").stringType().defaultValue("initial");
@@ -46,6 +54,8 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
         String table = TablePattern.of(options.get(SCHEMA), options.get(DatabaseOptions.TABLE));
         String slot = options.find(SLOT).orElseGet(() -> slot(options.table().name()));
         options.withoutEffect(CHANGELOG, "the engine derives the old row of an update where it is needed");
+        options.get(INFINITY); // for the Selection
+        options.get(COLLATIONS); // a table has the options of its server
         Map<String, String> config = new HashMap<>();
         config.put("database.dbname", options.get(DatabaseOptions.DATABASE));
         config.put(TablePattern.SETTING, table);
@@ -77,9 +87,13 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
                 "connect_timeout", "debezium.database.connectTimeout"));
         Stream.of("sslmode", "sslrootcert", "sslcert", "sslkey", "options")
                 .forEach(name -> parameters.put(name, "debezium.database." + name));
-        return String.valueOf(url.getScheme()).matches("postgres(ql)?")
-                ? Optional.of(DatabaseUrl.options(url, identifier(), PORT.defaultValue(), parameters))
-                : Optional.empty();
+        if (!String.valueOf(url.getScheme()).matches("postgres(ql)?")) {
+            return Optional.empty();
+        }
+        Map<String, String> options = DatabaseUrl.options(url, identifier(), PORT.defaultValue(), parameters);
+        options.put(COLLATIONS.key(), "true");
+        options.put(INFINITY.key(), "true");
+        return Optional.of(options);
     }
 
     private static boolean isGiven(TableOptions options, String... keys) {

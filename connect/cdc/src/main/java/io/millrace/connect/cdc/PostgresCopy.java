@@ -183,11 +183,13 @@ final class PostgresCopy implements AutoCloseable {
         String expression = Publication.quoted(name);
         int oid = (int) column.number("atttypid");
         int modifier = (int) column.number("atttypmod");
-        BinaryValues.Decoder decoder = BinaryValues.decoder(column.is("is_enum") ? Oid.TEXT : oid, modifier);
+        BinaryValues.Decoder decoder = BinaryValues.decoder(
+                column.is("is_enum") ? Oid.TEXT : oid,
+                modifier,
+                request.inspection().infinite());
         if (decoder == null || !hasUsualModes()) {
             logValues = logValues == null ? new LogValues(config, debezium, database) : logValues;
-            decoder = logValues.decoder(
-                    table, name, oid, modifier, request.inspection().hasNumericIntervals());
+            decoder = logValues.decoder(table, name, oid, modifier, request.inspection());
             expression = LogValues.expression(expression);
         }
         return new CopyEncoder.Column(name, column.text("typname"), expression, decoder);

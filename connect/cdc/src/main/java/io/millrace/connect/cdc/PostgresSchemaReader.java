@@ -52,6 +52,7 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
 
     private static final String COLUMNS = """
             SELECT c.oid, a.attname AS name, a.atttypid AS type, format_type(a.atttypid, a.atttypmod) AS text,
+              nullif(a.attcollation, (SELECT t.typcollation FROM pg_type t WHERE t.oid = a.atttypid)) AS collation,
               (SELECT pg_get_expr(d.adbin, d.adrelid, true) FROM pg_attrdef d
                WHERE a.attgenerated <> '' AND d.adrelid = c.oid AND d.adnum = a.attnum) AS generated
             FROM %s JOIN pg_attribute a ON a.attrelid = c.oid
@@ -85,7 +86,7 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
 
     private static final String SERVER = """
             SELECT current_setting('server_version_num') AS version, has_database_privilege(current_database(), 'CREATE') AS can_create,
-              'a' < 'B' AS is_linguistic, EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = ?) AS has_slot,
+              'a' < 'B' OR EXISTS (SELECT FROM pg_collation WHERE NOT collisdeterministic) AS is_linguistic, EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = ?) AS has_slot,
               current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots) AS max_replication_slots,
               current_setting('max_wal_senders')::int - (SELECT count(*) FROM pg_stat_replication) AS max_wal_senders,
               current_setting('max_replication_slots') AS all_max_replication_slots, current_setting('max_wal_senders') AS all_max_wal_senders""";
@@ -97,8 +98,10 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
     private final PostgresCatalog catalog;
     private final CatalogConnection connection;
     private final Map<String, String> config;
+    private final boolean importsCollations;
 
-    PostgresSchemaReader(PostgresCatalog catalog, Map<String, String> given) {
+    PostgresSchemaReader(PostgresCatalog catalog, Map<String, String> given, boolean importsCollations) {
+        this.importsCollations = importsCollations;
         this.catalog = catalog;
         this.connection = catalog.connection();
         this.config = new HashMap<>(given);
@@ -123,7 +126,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
     @Override
     public ForeignSchema describe(Map<String, String> schemas) throws SQLException {
         connection.execute(BEGIN);
-        PostgresTypes types = new PostgresTypes(connection, schemas);
+        PostgresTypes types = new PostgresTypes(
+                connection, schemas, importsCollations ? PostgresCollations.read(connection) : PostgresCollations.NONE);
         Map<String, List<Row>> columns =
                 connection.rows(COLUMNS).stream().collect(Collectors.groupingBy(row -> row.text("oid")));
         List<Row> all = connection.rows(TABLES);
@@ -145,7 +149,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                     columns.getOrDefault(table.text("oid"), List.of()).stream()
                             .map(column -> new ForeignSchema.Column(
                                     column.text("name"),
-                                    types.declared(column.text("type"), column.text("text")),
+                                    types.declared(column.text("type"), column.text("text"))
+                                            + types.collateClause(column.text("collation")),
                                     column.values().get("generated")))
                             .toList(),
                     table.has("children") ? List.of() : PostgresTables.names(table.text("key")),
@@ -254,10 +259,11 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
 
     @Override
     public List<Finding> differences() throws SQLException {
-        return server().is("is_linguistic")
+        return !importsCollations && server().is("is_linguistic")
                 ? List.of(Finding.inDatabase(
-                        "the database sorts text by its locale, and Millrace by code point",
-                        "ORDER BY, min, max and < over text give the answers of COLLATE \"C\"."))
+                        "the database compares text by its collations, and this project by code point",
+                        "Comparisons give the answers of COLLATE \"C\". To import the collations, give the server the option '"
+                                + PostgresConnector.COLLATIONS.key() + "' = 'true'."))
                 : List.of();
     }
 

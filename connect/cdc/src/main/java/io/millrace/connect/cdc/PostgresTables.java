@@ -101,7 +101,8 @@ final class PostgresTables {
             Map<String, String> partitions,
             List<Row> columns,
             RowIdentity rowIdentity,
-            boolean breaksWrites) {
+            boolean breaksWrites,
+            InfiniteValues infinite) {
         String oid() {
             return root.text("oid");
         }
@@ -184,7 +185,7 @@ final class PostgresTables {
                 partitions.put(child.text("relfilenode"), child.text("sql_name"));
             }
         }
-        tables.add(new Table(root, partitions, columns, rowIdentity(root), breaksWrites));
+        tables.add(new Table(root, partitions, columns, rowIdentity(root), breaksWrites, selection.infinite()));
     }
 
     private RowIdentity rowIdentity(Row root) throws SQLException {
@@ -345,9 +346,12 @@ final class PostgresTables {
                     "the publication leaves out column " + name + " of " + table.name(),
                     "Publish all columns: ALTER PUBLICATION ... SET TABLE " + table.sqlName() + ";");
         }
+        boolean hasWords = table.infinite() == InfiniteValues.WORDS
+                && Set.of("date", "timestamp", "timestamptz").contains(row.text("element"));
         // Widening an integer or a varchar changes no value, unless it rewrites the table.
         boolean isWidened = Set.of("int2", "int4", "int8", "text", "varchar").contains(base);
-        String signature = row.text("attnum") + " " + kind + (isWidened ? "" : " " + row.text("type"));
+        String signature = row.text("attnum") + " " + kind + (isWidened ? "" : " " + row.text("type"))
+                + (hasWords ? " infinity" : "");
         boolean isAsBefore =
                 isInterval ? hasNumericIntervals : !PostgresValues.wasUnsupported(base, row.text("typcategory"));
         ColumnStorage storage = new ColumnStorage(
@@ -360,7 +364,7 @@ final class PostgresTables {
                 kind,
                 signature,
                 storage,
-                isAsBefore && kind != Kind.PRINTED,
+                isAsBefore && kind != Kind.PRINTED && !hasWords,
                 unreadable,
                 comparison(row));
     }

@@ -87,7 +87,8 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
         if (printed.getOrDefault(column.dataCollection(), Set.of()).contains(column.name())) {
             registration.register(SchemaBuilder.string().optional(), PrintedValues::text);
         } else if (jdbcType == Types.DATE) {
-            registration.register(SchemaBuilder.string().optional(), PostgresValues::date);
+            registration.register(
+                    SchemaBuilder.string().name(SCHEMA_PREFIX + "date").optional(), PostgresValues::date);
         } else if (jdbcType == Types.NUMERIC && !hasPrecision(column)) {
             registration.register(SchemaBuilder.string().optional(), PostgresValues::numeric);
         } else if (jdbcType == Types.ARRAY
@@ -161,23 +162,21 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
 
     private static String date(int year, int month, int day) {
         if (year > LAST_YEAR || year < FIRST_YEAR) {
-            return (year > 0 ? DatabaseJson.LAST_MOMENT : DatabaseJson.FIRST_MOMENT)
-                    .toLocalDate()
-                    .toString();
+            return InfiniteValues.WORDS.text(year > 0, "date");
         }
         return LocalDate.of(year, month, day).toString();
     }
 
     /** A value in PostgreSQL's text form, as the feed's topic has it. */
-    static JsonNode json(String type, @Nullable String text) {
+    static JsonNode json(String type, @Nullable String text, InfiniteValues infinite) {
         if (text == null) {
             return NODES.nullNode();
         } else if (text.equals(ChangeRecords.UNAVAILABLE)) {
             return NODES.textNode(text);
         } else if (VECTORS.contains(type)) {
-            return new ArrayText("float4", text.replace('[', '{').replace(']', '}')).parse();
+            return new ArrayText("float4", text.replace('[', '{').replace(']', '}'), infinite).parse();
         } else if (type.startsWith("_") && text.endsWith("}")) {
-            return new ArrayText(type.substring(1), text).parse();
+            return new ArrayText(type.substring(1), text, infinite).parse();
         }
         return switch (type) {
             case "bool" -> NODES.booleanNode(text.startsWith("t"));
@@ -188,18 +187,15 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
                 text.startsWith("\\x")
                         ? NODES.binaryNode(HexFormat.of().parseHex(text, 2, text.length()))
                         : NODES.textNode(text);
-            case "date", "timestamp", "timestamptz" -> NODES.textNode(moment(type, text));
+            case "date", "timestamp", "timestamptz" -> NODES.textNode(moment(type, text, infinite));
             default -> NODES.textNode(text);
         };
     }
 
     /** An element of an array, in the form that a column of its type has. */
-    private static String moment(String type, String text) {
+    private static String moment(String type, String text, InfiniteValues infinite) {
         if (text.endsWith("infinity")) {
-            LocalDateTime bound = text.startsWith("-") ? DatabaseJson.FIRST_MOMENT : DatabaseJson.LAST_MOMENT;
-            return type.equals("date")
-                    ? bound.toLocalDate().toString()
-                    : bound + (type.equals("timestamptz") ? "Z" : "");
+            return infinite.text(!text.startsWith("-"), type);
         }
         String iso = type.equals("date") ? text : text.replaceFirst(" ", "T");
         Matcher zoned = ZONED.matcher(iso);
@@ -215,9 +211,11 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
         private final String elementType;
         private final String text;
         private final char delimiter;
+        private final InfiniteValues infinite;
         private int position;
 
-        ArrayText(String elementType, String text) {
+        ArrayText(String elementType, String text, InfiniteValues infinite) {
+            this.infinite = infinite;
             this.elementType = elementType;
             this.text = text;
             this.delimiter = elementType.equals("box") ? ';' : ',';
@@ -244,7 +242,7 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
                     position++;
                 }
                 String bare = text.substring(start, position);
-                return json(elementType, bare.equals("NULL") ? null : bare);
+                return json(elementType, bare.equals("NULL") ? null : bare, infinite);
             }
             StringBuilder value = new StringBuilder();
             for (position++; text.charAt(position) != '"'; position++) {
@@ -254,7 +252,7 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
                 value.append(text.charAt(position));
             }
             position++;
-            return json(elementType, value.toString());
+            return json(elementType, value.toString(), infinite);
         }
     }
 }

@@ -15,8 +15,17 @@ class PostgresTablesTest {
     /** {@link TableChecks} looks again if it finds no table. */
     @Test
     void aTableThatIsSwappedBetweenTwoQueriesIsNotFoundUnderItsNewName() throws Exception {
-        Selection selection =
-                new Selection("public\\.t", "", "t", List.of("id"), Set.of("id"), Set.of(), Set.of(), true, true);
+        Selection selection = new Selection(
+                "public\\.t",
+                "",
+                "t",
+                List.of("id"),
+                Set.of("id"),
+                Set.of(),
+                Set.of(),
+                true,
+                true,
+                InfiniteValues.BOUNDS);
         try (PostgresServer postgres = PostgresServer.start();
                 Connection opened = DriverManager.getConnection(postgres.jdbcUrl(), PostgresServer.USER, "any")) {
             CatalogConnection connection = new CatalogConnection(opened);

@@ -41,7 +41,8 @@ class StreamStateTest {
                                         Set.of("id"),
                                         Set.of(),
                                         true,
-                                        true),
+                                        true,
+                                        InfiniteValues.BOUNDS),
                                 StreamTable.Phase.COPYING,
                                 new CopiedSchema(
                                         Map.of("public.orders", "16384/16402"),

@@ -1,12 +1,15 @@
 package io.millrace.connect.jdbc;
 
+import io.millrace.data.InfiniteTime;
 import io.millrace.data.NotNativeException;
 import java.math.BigDecimal;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.HexFormat;
 import org.apache.flink.table.data.ArrayData;
@@ -74,11 +77,25 @@ final class ValueWriter {
             // Only in arrays, where the driver takes bytes as text.
             case BINARY, VARBINARY -> "\\x" + HexFormat.of().formatHex((byte[]) value);
             case DECIMAL -> ((DecimalData) value).toBigDecimal();
-            case DATE -> LocalDate.ofEpochDay((int) value);
+            case DATE ->
+                orExtreme(
+                        InfiniteTime.ofDays((int) value),
+                        LocalDate.ofEpochDay((int) value),
+                        LocalDate.MIN,
+                        LocalDate.MAX);
             case TIME_WITHOUT_TIME_ZONE -> LocalTime.ofNanoOfDay((int) value * NANOS_PER_MILLI);
-            case TIMESTAMP_WITHOUT_TIME_ZONE -> ((TimestampData) value).toLocalDateTime();
+            case TIMESTAMP_WITHOUT_TIME_ZONE ->
+                orExtreme(
+                        InfiniteTime.ofMillis(((TimestampData) value).getMillisecond()),
+                        ((TimestampData) value).toLocalDateTime(),
+                        LocalDateTime.MIN,
+                        LocalDateTime.MAX);
             case TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                ((TimestampData) value).toInstant().atOffset(ZoneOffset.UTC);
+                orExtreme(
+                        InfiniteTime.ofMillis(((TimestampData) value).getMillisecond()),
+                        ((TimestampData) value).toInstant().atOffset(ZoneOffset.UTC),
+                        OffsetDateTime.MIN,
+                        OffsetDateTime.MAX);
             default -> value;
         };
     }
@@ -100,5 +117,10 @@ final class ValueWriter {
             case ARRAY -> Types.ARRAY;
             default -> throw new NotNativeException("column " + stored.name() + " of type " + type);
         };
+    }
+
+    /** PostgreSQL's driver sends the extremes of Java's types as infinite values. */
+    private static <T> T orExtreme(@Nullable InfiniteTime infinite, T finite, T least, T greatest) {
+        return infinite == null ? finite : infinite == InfiniteTime.POSITIVE ? greatest : least;
     }
 }

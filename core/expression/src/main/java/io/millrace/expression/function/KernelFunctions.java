@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 
 /** The functions of PostgreSQL's dialect. The generated loop calls a {@link Kernel} directly, unless that takes arrays or NULL. */
@@ -37,9 +38,17 @@ final class KernelFunctions {
             return json;
         }
         boolean isDirect = !kernel.acceptsNull()
-                && Stream.concat(Stream.of(method.getReturnType()), Stream.of(method.getParameterTypes()))
+                && Stream.concat(
+                                Stream.of(method.getReturnType()).filter(type -> !isBoxed(type, site)),
+                                Stream.of(method.getParameterTypes()))
                         .allMatch(type -> type.isPrimitive() || DIRECT.contains(type));
         return isDirect && site.fastPaths() ? direct(site, method) : boxed(site, kernel);
+    }
+
+    /** Whether a number that can be NULL is returned as Flink holds it. */
+    private static boolean isBoxed(Class<?> returned, CallSite site) {
+        return (returned == Long.class && site.type().is(LogicalTypeRoot.BIGINT))
+                || (returned == Integer.class && site.type().is(LogicalTypeRoot.TIME_WITHOUT_TIME_ZONE));
     }
 
     private static Code boxed(CallSite site, Kernel kernel) {
@@ -62,7 +71,7 @@ final class KernelFunctions {
             return site.strictString(call);
         } else if (Forms.isDecimal(type)) {
             return site.strictFlink(VALUES + ".decimal(" + call + ", $p, $c)");
-        } else if (Forms.isBinary(type)) {
+        } else if (Forms.isBinary(type) || isBoxed(method.getReturnType(), site)) {
             return site.strictFlink(call);
         } else if (Forms.isTimestamp(type)) {
             return site.strict(

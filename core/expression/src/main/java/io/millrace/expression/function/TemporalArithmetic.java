@@ -2,6 +2,7 @@ package io.millrace.expression.function;
 
 import static io.millrace.expression.code.Forms.isTimestamp;
 
+import io.millrace.data.InfiniteTime;
 import io.millrace.data.PhysicalType;
 import io.millrace.expression.code.CallSite;
 import io.millrace.expression.code.Code;
@@ -11,6 +12,7 @@ import org.apache.flink.table.types.logical.LogicalTypeRoot;
 /** Plus and minus of dates, times, timestamps and intervals. */
 final class TemporalArithmetic {
     private static final String DAY = "86400000L";
+    private static final String PLUS = InfiniteTime.class.getName() + ".plusMillis";
 
     private TemporalArithmetic() {}
 
@@ -39,9 +41,9 @@ final class TemporalArithmetic {
                         + "))) % " + DAY + ")");
             case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
                 site.code(0).form() == PhysicalType.LONG
-                        ? timestamp(site, "$0 " + operator + " $1")
-                        : site.strictFlink("TimestampData.fromEpochMillis($0.getMillisecond() " + operator
-                                + " $1, $0.getNanoOfMillisecond())");
+                        ? timestamp(site, PLUS + "($0, " + operator + "($1))")
+                        : site.strictFlink("TimestampData.fromEpochMillis(" + PLUS + "($0.getMillisecond(), " + operator
+                                + "($1)), $0.getNanoOfMillisecond())");
             default -> throw site.refuse("temporal arithmetic of these types");
         };
     }

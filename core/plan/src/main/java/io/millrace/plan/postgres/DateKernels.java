@@ -1,5 +1,6 @@
 package io.millrace.plan.postgres;
 
+import io.millrace.data.InfiniteTime;
 import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
@@ -12,9 +13,10 @@ import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Functions of dates and timestamps, which lie in the years 1 to 9999. Units are {@link TimeUnits#canonical}. */
+/** Functions of dates and timestamps, which lie in the years 1 to 9999 or are {@linkplain InfiniteTime infinite}. Units are {@link TimeUnits#canonical}. */
 public final class DateKernels {
     static final long SECOND = 1_000_000;
     static final long MINUTE = 60 * SECOND;
@@ -27,12 +29,35 @@ public final class DateKernels {
     /** PostgreSQL counts from here, and rounds away from it. */
     private static final long YEAR_2000 = LocalDate.of(2000, 1, 1).toEpochDay() * DAY;
 
+    /** The errors for infinite values. */
+    public static final String NO_NUMBER =
+            "an infinite date or timestamp has no year or epoch here: test it with isfinite";
+
+    public static final String NO_DIFFERENCE = "cannot subtract infinite dates or timestamps";
+
+    /** PostgreSQL gives an infinite number for these fields of an infinite value, and NULL for the others. */
+    private static final Set<String> RISING_FIELDS = Set.of("year", "isoyear", "decade", "century", "millennium");
+
     private DateKernels() {}
 
-    /** Between microseconds since 1970 and a timestamp, in both directions. */
+    static boolean isInfinite(long micros) {
+        return InfiniteTime.ofMicros(micros) != null;
+    }
+
+    public static boolean timestampIsFinite(long micros) {
+        return !isInfinite(micros);
+    }
+
+    static void requireFinite(long left, long right) {
+        if (isInfinite(left) || isInfinite(right)) {
+            throw new DateTimeException(NO_DIFFERENCE);
+        }
+    }
+
+    /** Between microseconds since 1970 and a finite timestamp, in both directions. */
     public static long timestampValue(long micros) {
         if (micros < FIRST || micros >= END) {
-            throw outOfRange();
+            throw isInfinite(micros) ? new DateTimeException(NO_NUMBER) : outOfRange();
         }
         return micros;
     }
@@ -54,6 +79,9 @@ public final class DateKernels {
     }
 
     public static long timestampRound(long micros, int precision) {
+        if (isInfinite(micros)) {
+            return micros;
+        }
         long unit = BigInteger.TEN.pow(Math.max(0, 6 - precision)).longValue();
         long since = micros - YEAR_2000;
         return timestampValue(YEAR_2000 + Long.signum(since) * ((Math.abs(since) + unit / 2) / unit * unit));
@@ -63,23 +91,28 @@ public final class DateKernels {
         return (int) Math.floorDiv(micros, DAY);
     }
 
-    public static int timestampTime(long micros) {
-        return (int) (Math.floorMod(micros, DAY) / 1000);
+    public static @Nullable Integer timestampTime(long micros) {
+        return isInfinite(micros) ? null : (int) (Math.floorMod(micros, DAY) / 1000);
     }
 
     public static long dateAndTime(int days, int millis) {
-        return days * DAY + millis * 1000L;
+        return days * DAY + (isInfinite(days * DAY) ? 0 : millis * 1000L);
     }
 
     public static int dateAdd(int days, long count) {
+        if (isInfinite(days * DAY)) {
+            return days;
+        }
         return timestampDate(timestampValue(Math.multiplyExact(days + count, DAY)));
     }
 
     public static int dateDifference(int left, int right) {
+        requireFinite(left * DAY, right * DAY);
         return left - right;
     }
 
     public static long microsBetween(long left, long right) {
+        requireFinite(left, right);
         return left - right;
     }
 
@@ -93,12 +126,12 @@ public final class DateKernels {
     }
 
     public static long toLocal(long instant, String zone) {
-        return timestampValue(instant + zoneOffset(instant, zone) * SECOND);
+        return isInfinite(instant) ? instant : timestampValue(instant + zoneOffset(instant, zone) * SECOND);
     }
 
     /** A time that a transition skips or repeats has the offset of standard time. */
     public static long toInstant(long local, String zone) {
-        if (zone.equals("UTC")) {
+        if (zone.equals("UTC") || isInfinite(local)) {
             return local;
         }
         ZoneRules rules = TimeZones.rules(zone);
@@ -117,7 +150,7 @@ public final class DateKernels {
             case "minute" -> micros - Math.floorMod(micros, MINUTE);
             case "hour" -> micros - Math.floorMod(micros, HOUR);
             case "day" -> micros - Math.floorMod(micros, DAY);
-            default -> midnight(firstDay(unit, date(micros)));
+            default -> isInfinite(micros) ? micros : midnight(firstDay(unit, date(micros)));
         };
     }
 
@@ -145,7 +178,13 @@ public final class DateKernels {
     }
 
     /** A field that is a whole number; {@code microsecond} includes the seconds. */
-    public static long timestampField(String field, long micros) {
+    public static @Nullable Long timestampField(String field, long micros) {
+        if (isInfinite(micros)) {
+            if (RISING_FIELDS.contains(field)) {
+                throw new DateTimeException(NO_NUMBER);
+            }
+            return null;
+        }
         return switch (field) {
             case "microsecond" -> Math.floorMod(micros, MINUTE);
             case "minute" -> Math.floorMod(micros, HOUR) / MINUTE;
@@ -175,20 +214,23 @@ public final class DateKernels {
     /** The start of the interval of a length that a timestamp is in. */
     public static long dateBin(long length, long micros, long origin) {
         NumberKernels.require(length > 0, "stride must be greater than zero");
-        return timestampValue(micros - Math.floorMod(micros - origin, length));
+        NumberKernels.require(!isInfinite(origin), "origin out of range");
+        return isInfinite(micros) ? micros : timestampValue(micros - Math.floorMod(micros - origin, length));
     }
 
     /** The starts of the hopping windows that a timestamp is in. */
     public static List<Long> hopStarts(long micros, long slide, long size, long offset) {
         List<Long> starts = new ArrayList<>();
-        for (long start = dateBin(slide, micros, offset); start + size > micros; start -= slide) {
+        for (long start = dateBin(slide, timestampValue(micros), offset); start + size > micros; start -= slide) {
             starts.add(start);
         }
         return starts;
     }
 
     public static long epochTimestamp(double seconds) {
-        if (!(Math.abs(seconds) < 1e12)) {
+        if (Double.isInfinite(seconds)) {
+            return (seconds > 0 ? InfiniteTime.POSITIVE : InfiniteTime.NEGATIVE).micros();
+        } else if (!(Math.abs(seconds) < 1e12)) {
             throw outOfRange();
         }
         long origin = YEAR_2000 / SECOND;
@@ -209,7 +251,9 @@ public final class DateKernels {
 
     /** @param zone empty for a timestamp without one */
     public static @Nullable String timestampToChar(long micros, String template, String zone) {
-        return template.isEmpty() ? null : TimeTemplate.of(template).format(micros, zone);
+        return template.isEmpty() || isInfinite(micros)
+                ? null
+                : TimeTemplate.of(template).format(micros, zone);
     }
 
     /** @param zone that of a text without an offset */

@@ -88,6 +88,9 @@ public final class IntervalKernels {
 
     /** @param zone in which months and days are added; empty for a timestamp without one */
     public static long timestampAdd(long timestamp, long months, long days, long micros, String zone) {
+        if (DateKernels.isInfinite(timestamp)) {
+            return timestamp;
+        }
         long result = timestamp;
         if (months != 0) {
             long local = zone.isEmpty() ? result : DateKernels.toLocal(result, zone);
@@ -109,6 +112,7 @@ public final class IntervalKernels {
 
     /** Subtracts field by field, and borrows days from the month of the earlier timestamp. */
     public static String age(long later, long earlier) {
+        DateKernels.requireFinite(later, earlier);
         if (later < earlier) {
             return intervalNegate(age(/* later= */ earlier, /* earlier= */ later));
         }

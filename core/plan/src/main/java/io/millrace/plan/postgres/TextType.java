@@ -1,5 +1,6 @@
 package io.millrace.plan.postgres;
 
+import io.millrace.plan.postgres.collation.Collation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +23,7 @@ public record TextType(int tag) {
     public static final int MAX_CHAR_LENGTH = 10_485_760;
 
     private static final int FIRST_CHAR = 1 << 10;
+    private static final int FIRST_COLLATED = 1 << 27;
     private static final int FIRST_OPAQUE = 1 << 28;
     private static final int FIRST_ENUM = 1 << 29;
     private static final int NAMED_TAGS = 1 << 28;
@@ -42,7 +44,9 @@ public record TextType(int tag) {
         BPCHAR,
         ENUM,
         /** Any other type. It is carried, and has no operations. */
-        OPAQUE
+        OPAQUE,
+        /** {@code text} with another collation than the project's default. */
+        COLLATED
     }
 
     /** @param family one whose types have no name of their own */
@@ -61,6 +65,13 @@ public record TextType(int tag) {
 
     public static TextType opaque(String name) {
         return new TextType(FIRST_OPAQUE + hash(name));
+    }
+
+    /** The tag has a checksum of the collation, and its last bit says whether different texts can be equal. */
+    public static TextType collated(Collation collation) {
+        return new TextType(FIRST_COLLATED
+                + (hash(collation.code()) % FIRST_COLLATED & ~1)
+                + (collation.isDeterministic() ? 0 : 1));
     }
 
     private static int hash(String name) {
@@ -100,7 +111,7 @@ public record TextType(int tag) {
         int tag = VarCharType.MAX_LENGTH - length;
         boolean isKnown = (tag > 0 && tag <= of(Family.BPCHAR).tag)
                 || (tag > FIRST_CHAR && tag <= FIRST_CHAR + MAX_CHAR_LENGTH)
-                || (tag >= FIRST_OPAQUE && tag < FIRST_ENUM + NAMED_TAGS);
+                || (tag >= FIRST_COLLATED && tag < FIRST_ENUM + NAMED_TAGS);
         // A round length is one that a user has written.
         return isKnown && length % 10_000_000 != 0 ? Optional.of(new TextType(tag)) : Optional.empty();
     }
@@ -112,6 +123,8 @@ public record TextType(int tag) {
     public Family family() {
         if (tag >= FIRST_OPAQUE) {
             return tag >= FIRST_ENUM ? Family.ENUM : Family.OPAQUE;
+        } else if (tag >= FIRST_COLLATED) {
+            return Family.COLLATED;
         }
         return tag > FIRST_CHAR ? Family.BPCHAR : FAMILIES.get(tag - 1);
     }
@@ -132,17 +145,20 @@ public record TextType(int tag) {
 
     /** Whether equal values can be stored differently, as {@code 1 day} and {@code 24:00:00} are. */
     public boolean hasSpellings() {
-        return family() == Family.CITEXT || family() == Family.INTERVAL || (family() == Family.BPCHAR && length() == 0);
+        return family() == Family.CITEXT
+                || family() == Family.INTERVAL
+                || (family() == Family.BPCHAR && length() == 0)
+                || (family() == Family.COLLATED && tag % 2 == 1);
     }
 
     /** That of a {@code char(n)}; otherwise 0. */
     public int length() {
-        return tag > FIRST_CHAR && tag < FIRST_OPAQUE ? tag - FIRST_CHAR : 0;
+        return tag > FIRST_CHAR && tag < FIRST_COLLATED ? tag - FIRST_CHAR : 0;
     }
 
     /** Its name for {@link ConversionKernels}. */
     public String code() {
-        return family().name().toLowerCase(Locale.ROOT);
+        return family() == Family.COLLATED ? "text" : family().name().toLowerCase(Locale.ROOT);
     }
 
     /**

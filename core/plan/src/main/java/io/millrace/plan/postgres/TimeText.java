@@ -5,6 +5,7 @@ import static io.millrace.plan.postgres.DateKernels.HOUR;
 import static io.millrace.plan.postgres.DateKernels.MINUTE;
 import static io.millrace.plan.postgres.DateKernels.SECOND;
 
+import io.millrace.data.InfiniteTime;
 import java.time.LocalDate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +25,10 @@ final class TimeText {
 
     /** @param zone that of a text without one; empty to ignore any zone, as the type {@code timestamp} does */
     static long parseTimestamp(String text, String zone) {
-        if (text.strip().equalsIgnoreCase("epoch")) {
+        InfiniteTime infinite = InfiniteTime.parse(text);
+        if (infinite != null) {
+            return infinite.micros();
+        } else if (text.strip().equalsIgnoreCase("epoch")) {
             return 0;
         }
         Matcher parts = match(TIMESTAMP, text, "timestamp");
@@ -47,7 +51,9 @@ final class TimeText {
 
     static int parseDate(String text) {
         long micros = parseTimestamp(text, "");
-        return micros == 0 ? 0 : day(match(TIMESTAMP, text, "date"));
+        return micros == 0 || DateKernels.isInfinite(micros)
+                ? DateKernels.timestampDate(micros)
+                : day(match(TIMESTAMP, text, "date"));
     }
 
     static int parseTime(String text) {
@@ -89,7 +95,8 @@ final class TimeText {
     }
 
     static String date(int days) {
-        return LocalDate.ofEpochDay(days).toString();
+        InfiniteTime infinite = InfiniteTime.ofDays(days);
+        return infinite != null ? infinite.text() : LocalDate.ofEpochDay(days).toString();
     }
 
     /** Hours, minutes and seconds of a length that is not negative, with the digits that its fraction needs. */
@@ -101,6 +108,10 @@ final class TimeText {
 
     /** @param isIso whether to write it as JSON does: with a T, and with the minutes of the offset */
     static String timestamp(long micros, String zone, boolean isIso) {
+        InfiniteTime infinite = InfiniteTime.ofMicros(micros);
+        if (infinite != null) {
+            return infinite.text();
+        }
         long local = zone.isEmpty() ? micros : DateKernels.toLocal(micros, zone);
         String text = DateKernels.date(local) + (isIso ? "T" : " ") + time(Math.floorMod(local, DAY));
         return zone.isEmpty() ? text : text + offset(local - micros, isIso);

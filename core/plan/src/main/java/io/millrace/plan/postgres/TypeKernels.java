@@ -1,5 +1,6 @@
 package io.millrace.plan.postgres;
 
+import io.millrace.plan.postgres.collation.CollatedType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -7,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The order and equality of the {@linkplain TextType types that are stored as text}. See {@link ConversionKernels} for the names of types. */
+/** The order and equality of the {@linkplain TextType types that are stored as text}. See {@link ConversionKernels} for the names of types, and {@link CollatedType} for those with a collation. */
 public final class TypeKernels {
     /** No text of PostgreSQL contains it, and it sorts first. */
     private static final char SEPARATOR = 0;
@@ -16,7 +17,12 @@ public final class TypeKernels {
 
     /** A text whose code points have the order and the equality of the value. */
     public static String sortKey(String value, String type) {
+        if (CollatedType.isCode(type)) {
+            CollatedType collated = CollatedType.of(type);
+            return collated.sortKey(sortKey(value, collated.base()));
+        }
         return switch (type) {
+            case "text" -> value;
             case "citext" -> TextKernels.lower(value);
             case "bpchar" -> TextKernels.rtrim(value, " ");
             case "inet", "cidr" -> Network.parse(value).sortKey();
@@ -37,7 +43,7 @@ public final class TypeKernels {
             case "jsonb" -> JsonValue.parse(value).normalized();
             case "interval" -> IntervalKernels.elapsed(Interval.parse(value).length());
             case "citext", "bpchar" -> sortKey(value, type);
-            default -> value;
+            default -> CollatedType.isCode(type) ? sortKey(value, type) : value;
         };
     }
 
@@ -89,6 +95,18 @@ public final class TypeKernels {
         List<@Nullable String> plain = new ArrayList<>();
         values.forEach(value -> plain.add(value == null ? null : withoutSortKey(value)));
         return withoutRepeats(plain, type);
+    }
+
+    public static String collatedUpper(String text, String type) {
+        return CollatedType.of(type).upper(text);
+    }
+
+    public static String collatedLower(String text, String type) {
+        return CollatedType.of(type).lower(text);
+    }
+
+    public static String collatedInitcap(String text, String type) {
+        return CollatedType.of(type).initcap(text);
     }
 
     /** A text as {@code char(length)}. Only an explicit cast cuts off more than spaces. */

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds the unqualified names that stand where PostgreSQL's syntax has a type. */
-final class TypePlaces {
+public final class TypePlaces {
     private final SqlStatement statement;
     private final List<SqlToken> tokens;
 
@@ -24,6 +24,12 @@ final class TypePlaces {
 
     static List<Written> in(SqlStatement statement) {
         return new TypePlaces(statement).find();
+    }
+
+    /** Whether a statement names a type. */
+    public static boolean has(SqlStatement statement, String type) {
+        return statement.tokens().stream().anyMatch(token -> token.isWord(type))
+                && in(statement).stream().anyMatch(name -> name.path().equals(List.of(type)));
     }
 
     private List<Written> find() {
@@ -43,7 +49,7 @@ final class TypePlaces {
     }
 
     private boolean isType(int at, Deque<Integer> open) {
-        if (is(at - 1, "::", "RETURNS")
+        if (is(at - 1, "::", "RETURNS", "COLLATE")
                 || (at + 1 < tokens.size() && tokens.get(at + 1).kind() == SqlToken.Kind.STRING)) {
             return true;
         } else if (is(at - 1, "AS")) {

@@ -286,7 +286,7 @@ final class Aggregates {
                     Type.INTERVAL,
                     skipping(function, Type.TEXT, kernel("sortableInterval", Type.TEXT, value)));
         }
-        if (value.kind().hasSortKey()) {
+        if (casts.hasSortKey(value.type())) {
             return casts.picked(
                     List.of(value.kind() == Kind.CIDR ? casts.to(value, Kind.INET) : value),
                     keys -> skipping(function, Type.TEXT, keys.get(0)));
@@ -381,7 +381,7 @@ final class Aggregates {
         if (value.kind() == Kind.ARRAY) {
             throw Invalid.unsupported("An array of several dimensions", "Convert the inner arrays with to_jsonb.");
         }
-        Value sortKey = value.kind().hasSortKey() && modifiers.isDistinct() ? casts.sortable(value) : value;
+        Value sortKey = casts.hasSortKey(value.type()) && modifiers.isDistinct() ? casts.sortable(value) : value;
         List<Block.Order> keys = order.isEmpty() && modifiers.isDistinct() && Operators.isPlain(sortKey.kind())
                 ? List.of(new Block.Order(sortKey, 0, false, false))
                 : modifiers.isDistinct() ? map(order, this::withOneZero) : order;
@@ -391,8 +391,9 @@ final class Aggregates {
                     "An aggregate with DISTINCT can only be ordered by its argument",
                     "Order by the argument, or remove DISTINCT.");
         }
-        if (modifiers.isDistinct() && value.kind().hasSortKey()) {
-            Value both = kernel("withSortKey", Type.TEXT, value, casts.code(value.type()));
+        if (modifiers.isDistinct() && casts.hasSortKey(value.type())) {
+            Value code = casts.collations().orderCode(value.type());
+            Value both = kernel("withSortKey", Type.TEXT, value, code);
             return kernel(
                     "distinctValues",
                     value.type().array(),
@@ -401,7 +402,7 @@ final class Aggregates {
                             Type.TEXT.array(),
                             List.of(both),
                             List.of(keys.get(0).by(both))),
-                    casts.code(value.type()));
+                    code);
         }
         if (modifiers.isDistinct() && value.kind() == Kind.JSONB) {
             binding.catalog.noteCorrection(PlanCorrection.EQUAL_VALUES);

@@ -9,6 +9,7 @@ import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Invalid;
+import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Type;
@@ -124,6 +125,9 @@ final class AsofJoin {
         if (!Operators.isPlain(pair.get(0).kind())) {
             throw Invalid.unsupported(
                     "An ASOF JOIN on a value of type " + pair.get(0).type(), "Convert it to text or a number.");
+        }
+        if (pair.get(0).kind() == Kind.TEXT) {
+            pair = map(pair, binding.casts.collations().keys(List.of(ofLeft, ofRight), !isKey));
         }
         (isKey ? keys : inequalities).add(new Comparison(untimed(pair.get(0)), symbol, untimed(pair.get(1))));
     }

@@ -176,8 +176,9 @@ final class CommonTable {
     private static Type widest(Type type) {
         return switch (type.kind()) {
             case NUMERIC -> Type.numeric(Type.MAX_DIGITS, type.scale());
-            case TEXT -> Type.TEXT;
-            case ARRAY -> type.element().kind() == Kind.TEXT ? Type.TEXT.array() : type;
+            case TEXT -> type.isCollated() ? type : Type.TEXT;
+            case ARRAY ->
+                type.element().kind() == Kind.TEXT ? widest(type.element()).array() : type;
             default -> type;
         };
     }

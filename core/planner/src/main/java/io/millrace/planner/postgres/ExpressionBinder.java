@@ -17,6 +17,7 @@ import io.millrace.planner.postgres.syntax.TypeDefinition;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
+import io.millrace.planner.postgres.value.Collations;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
@@ -88,8 +89,10 @@ final class ExpressionBinder {
 
     Value bind(Expr expr) {
         return Invalid.at(expr.at(), () -> {
+            casts.differences().enter(expr.at());
             Value key = groupKey(expr);
             Value value = key != null ? key : value(expr);
+            casts.differences().leave();
             Groups grouping = scope.grouping();
             if (grouping != null && expr instanceof Expr.Name) {
                 value = grouping.outerColumn(value);
@@ -301,9 +304,11 @@ final class ExpressionBinder {
         Collections.rotate(branches, 1); // the type of ELSE counts first
         List<Value> results = new ArrayList<>(casts.unified(branches));
         Collections.rotate(results, -1);
-        return BuiltIns.choice(IntStream.rangeClosed(0, last)
-                .mapToObj(i -> i % 2 == 1 || i == last ? results.get(i / 2) : condition(children.get(i)))
-                .toArray(Value[]::new));
+        return Collations.derived(
+                BuiltIns.choice(IntStream.rangeClosed(0, last)
+                        .mapToObj(i -> i % 2 == 1 || i == last ? results.get(i / 2) : condition(children.get(i)))
+                        .toArray(Value[]::new)),
+                branches);
     }
 
     private static Value field(Value struct, String name) {
@@ -400,7 +405,7 @@ final class ExpressionBinder {
                                 name + " returns rows, and is not allowed in " + clause, "Call it in the FROM clause.")
                         : Invalid.unsupported("This kind of function in Java", "Call it in a view in Flink's dialect.");
             }
-            return Value.of(binding.javaCall(name, arguments));
+            return Collations.derived(Value.of(binding.javaCall(name, arguments)), arguments);
         } else if (SetFunctions.has(name)) {
             if (selectList == null || name.contains("_each") || JsonRecords.FUNCTIONS.contains(name)) {
                 throw new Invalid(
@@ -408,7 +413,9 @@ final class ExpressionBinder {
             }
             return selectList.unnest(SetFunctions.array(casts, name, arguments));
         }
-        return Functions.has(name) ? Functions.call(casts, name, arguments) : binding.generic.call(name, arguments);
+        return Collations.derived(
+                Functions.has(name) ? Functions.call(casts, name, arguments) : binding.generic.call(name, arguments),
+                arguments);
     }
 
     private void requireKnown(Expr.Call call) {
@@ -504,9 +511,11 @@ final class ExpressionBinder {
                         .map(each -> rows().isRow(each) ? rows().identity(each) : bind(each))
                         .toList()
                 : rows().arguments(call.name(), call.arguments());
-        return binding.catalog.javaFunction(call.name()).isEmpty()
+        Value result = binding.catalog.javaFunction(call.name()).isEmpty()
                 ? aggregates.call(call.name(), arguments)
                 : aggregates.java(binding.javaCall(call.name(), arguments));
+        casts.differences().aggregated(call.name(), arguments, result);
+        return modifiers.isWithinGroup() ? result : Collations.derived(result, arguments);
     }
 
     private Value windowed(Expr.Call call, Expr.Window window) {

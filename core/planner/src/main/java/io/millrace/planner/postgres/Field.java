@@ -78,7 +78,7 @@ record Field(String name, Value value) {
         } else if (expr instanceof Expr.Cast || expr instanceof Expr.Case) {
             return ownName(expr.children().get(expr.children().size() - 1));
         } else if (expr instanceof Expr.Operator operator) {
-            return operator.symbol().startsWith("[")
+            return operator.symbol().startsWith("[") || operator.symbol().equals("collate")
                     ? ownName(operator.children().get(0))
                     : Set.of("array", "row").contains(operator.symbol()) ? operator.symbol() : null;
         } else if (expr instanceof Expr.Subquery subquery) {

@@ -67,6 +67,12 @@ final class MatchBinder {
         Map<Integer, Field> keys = new LinkedHashMap<>();
         for (Expr.Name name : clause.partition()) {
             Value key = Invalid.at(name.at(), () -> binding.casts.groupable(expressions.bind(name)));
+            if (key.type().scalar().isCollated() && key.type().hasSpellings()) {
+                throw name.at()
+                        .unsupported(
+                                "PARTITION BY a column with a nondeterministic collation",
+                                "Select lower(…) COLLATE \"default\" in a subquery, and partition by that.");
+            }
             keys.put(Field.position(input, key), new Field(Field.nameOf(name), Value.of(key.expression())));
         }
         List<Integer> sorted = map(order, key -> Field.position(input, key.value()));

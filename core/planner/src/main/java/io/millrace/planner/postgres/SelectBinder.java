@@ -337,6 +337,19 @@ final class SelectBinder implements ExpressionBinder.SelectList {
 
     /** In ORDER BY and DISTINCT ON, a name means a column of the result if there is one. */
     private Value resultValue(Expr expr, List<Field> columns, Scope scope) {
+        if (expr instanceof Expr.Operator collated
+                && collated.symbol().equals("collate")
+                && !namedItems(collated.children().get(0))
+                        .isEmpty()) { // PostgreSQL refuses this, but earlier releases did not
+            return Invalid.at(
+                    expr.at(),
+                    () -> binding.operators.apply(
+                            "collate",
+                            List.of(
+                                    resultValue(collated.children().get(0), columns, scope),
+                                    results(scope, "ORDER BY")
+                                            .bind(collated.children().get(1)))));
+        }
         List<Integer> found =
                 QueryBinder.positions(expr, columns.stream().map(Field::name).toList());
         return found.isEmpty()
@@ -389,8 +402,10 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         long leading = sorted.stream().takeWhile(partition::contains).distinct().count();
         if (leading < Math.min(Set.copyOf(partition).size(), Set.copyOf(sorted).size())
                 && keys.stream()
-                        .allMatch(key ->
-                                Operators.isPlain(key.kind()) && !key.kind().isFloat())) {
+                        .allMatch(key -> Operators.isPlain(key.kind())
+                                && !key.kind().isFloat()
+                                && !key.type().isCollated()
+                                && !casts.hasSortKey(key.type()))) {
             throw new Invalid("The expressions of DISTINCT ON must be the first ones of ORDER BY", null);
         }
         Block input = new Block(block.rows(), all, concat(block.order(), elementOrder), LostOrder.NONE)

@@ -4,6 +4,7 @@ import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.value.Casts;
+import io.millrace.planner.postgres.value.Collations;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
@@ -88,12 +89,14 @@ final class SetFunctions {
     /** The array of a call's rows. */
     static Value array(Casts casts, String name, List<Value> arguments) {
         Functions.requireCaseSensitive(name, arguments);
+        casts.differences().called(name, arguments);
         List<Overload> overloads = OVERLOADS.stream()
                 .filter(overload -> overload.name().equals(name))
                 .toList();
         return name.equals("unnest") && arguments.size() == 1
                 ? Operators.array(arguments.get(0))
                 : Overload.call(overloads, casts, arguments)
+                        .map(rows -> Collations.derived(rows, arguments))
                         .orElseThrow(() -> Functions.noSuchForm(name, arguments, overloads));
     }
 

@@ -115,6 +115,7 @@ final class SubqueryBinder {
         } else if (outer.size() == 1
                 && Set.of("<", "<=", ">", ">=").contains(symbol)
                 && Operators.isPlain(outer.get(0).kind())
+                && !binding.casts.hasSortKey(outer.get(0).type())
                 && outer.get(0).kind() != Kind.BYTEA) {
             return byExtreme(test, outer.get(0), rows);
         }
@@ -126,7 +127,7 @@ final class SubqueryBinder {
 
     private List<Value> comparable(Value outer, Value inner) {
         return map(
-                binding.casts.unified(binding.operators.comparable(outer, inner)),
+                binding.operators.unified(outer, inner),
                 value -> value.kind() == Kind.INTERVAL ? binding.casts.sortable(value) : value);
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.plan.postgres.collation.Collation;
 import io.millrace.planner.text.StatementNames.Mention;
 import io.millrace.planner.text.StatementNames.Name;
 import java.util.ArrayDeque;
@@ -29,6 +30,8 @@ public final class Definitions {
     public static final String DEFAULT_PATH = "default_catalog.default_database.";
     /** The connector of the tables that Millrace keeps. */
     public static final String SERVED = "served";
+
+    private static final Name DEFAULT_COLLATION = new Name(StatementNames.Kind.TYPE, Collation.DEFAULT_NAME);
 
     private final Map<Name, List<Definition>> byName = new LinkedHashMap<>();
 
@@ -202,7 +205,7 @@ public final class Definitions {
         return name.substring(name.lastIndexOf('.') + 1);
     }
 
-    /** What a statement {@linkplain StatementNames#used uses}, after the types that it may name. Any word can be one. */
+    /** What a statement {@linkplain StatementNames#used uses}, after the types that it may name. Any word can be one, and the default collation needs none. */
     public List<Mention> needs(SqlStatement statement) {
         Map<Name, Mention> found = new LinkedHashMap<>();
         if (!types.isEmpty() && statement.dialect() == SqlDialect.POSTGRES) {
@@ -221,6 +224,9 @@ public final class Definitions {
                         .forEach(name -> found.computeIfAbsent(
                                 name, added -> new Mention(name, statement, statement.position(token))));
             }
+            if (byName.containsKey(DEFAULT_COLLATION) && mayCompareText(statement)) {
+                found.putIfAbsent(DEFAULT_COLLATION, new Mention(DEFAULT_COLLATION, statement, statement.position()));
+            }
             StatementNames.subject(statement).ifPresent(own -> found.remove(own.name()));
         }
         return Stream.concat(
@@ -229,6 +235,13 @@ public final class Definitions {
                                 ? Stream.empty()
                                 : StatementNames.used(statement).stream())
                 .toList();
+    }
+
+    private static boolean mayCompareText(SqlStatement statement) {
+        return switch (statement.kind()) {
+            case CREATE_TYPE, SET, RESET, DROP, USE, LOAD, SHOW -> false;
+            default -> true;
+        };
     }
 
     /** The types that the columns of a table can have: those that it, or anything that it reads, names. */

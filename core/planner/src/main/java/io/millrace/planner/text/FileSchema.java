@@ -13,6 +13,7 @@ import io.millrace.planner.postgres.syntax.SequenceOptions;
 import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.TableDefinition;
 import io.millrace.planner.postgres.syntax.Token;
+import io.millrace.planner.postgres.value.UserTypes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -36,7 +37,7 @@ public final class FileSchema {
     private final List<SqlStatement> statements = new ArrayList<>();
     private final Map<String, Table> tables = new LinkedHashMap<>();
     private final Map<String, SequenceOptions> sequences = new LinkedHashMap<>();
-    private final List<SqlWarning> warnings = new ArrayList<>();
+    private final Map<SqlWarning, Notice> warnings = new LinkedHashMap<>();
     private final Set<String> altered = new HashSet<>();
     private SearchPath path = SearchPath.DEFAULT;
     private boolean altersOthers;
@@ -82,8 +83,12 @@ public final class FileSchema {
         return List.copyOf(indexes);
     }
 
-    public List<SqlWarning> warnings() {
-        return List.copyOf(warnings);
+    /** @param types those of the project */
+    public List<SqlWarning> warnings(UserTypes types) {
+        return warnings.entrySet().stream()
+                .filter(warning -> types.collations().holds(warning.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** Whether a later statement of the file changes this table. */
@@ -211,7 +216,7 @@ public final class FileSchema {
             rewrite(table);
         }
         sequences.putAll(sequencesOf(table));
-        warn(statement, table.definition.hasOptions() ? List.of() : table.definition.notices());
+        warn(statement, applicable(table, table.definition.notices()));
     }
 
     private void alter(SqlStatement statement, SchemaStatement.AlterTable alter) {
@@ -229,7 +234,7 @@ public final class FileSchema {
             statements.add(statement); // the planner says why
         } else {
             change(table, alter.change());
-            warn(statement, table.definition.hasOptions() ? List.of() : alter.notices());
+            warn(statement, applicable(table, alter.notices()));
         }
     }
 
@@ -308,11 +313,22 @@ public final class FileSchema {
                         List.of()));
     }
 
+    /** Constraints mean nothing for a table with a connector, but the collations of its columns do. */
+    private static List<Notice> applicable(Table table, List<Notice> notices) {
+        return notices.stream()
+                .filter(notice -> !table.definition.hasOptions() || notice.isAboutCollation())
+                .toList();
+    }
+
     private void warn(SqlStatement statement, List<Notice> notices) {
-        notices.forEach(notice -> warnings.add(new SqlWarning(
-                SqlWarning.Kind.IGNORED_CLAUSE,
-                statement.source().position(notice.at().start(), notice.at().end()),
-                notice.message(),
-                notice.hint())));
+        notices.forEach(notice -> warnings.put(
+                new SqlWarning(
+                        SqlWarning.Kind.IGNORED_CLAUSE,
+                        statement
+                                .source()
+                                .position(notice.at().start(), notice.at().end()),
+                        notice.message(),
+                        notice.hint()),
+                notice));
     }
 }

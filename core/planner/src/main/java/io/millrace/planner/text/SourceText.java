@@ -39,7 +39,7 @@ public record SourceText(SqlFile file, String text, List<Replacement> replacemen
     }
 
     /** The place in the file of a stretch of the new text; a stretch inside a value is the whole variable. */
-    SqlPosition position(int start, int end) {
+    public SqlPosition position(int start, int end) {
         int fileStart = fileOffset(start, false);
         int fileEnd = Math.max(fileStart + 1, fileOffset(Math.max(start + 1, end), true));
         return positionInFile(file, fileStart, fileEnd);

@@ -12,7 +12,7 @@ public enum StatementKind {
     CREATE_CATALOG,
     CREATE_DATABASE,
     CREATE_MODEL,
-    /** {@code CREATE TYPE} or {@code CREATE DOMAIN}. */
+    /** {@code CREATE TYPE}, {@code CREATE DOMAIN} or {@code CREATE COLLATION}. */
     CREATE_TYPE,
     DROP,
     ALTER,
@@ -91,7 +91,7 @@ public enum StatementKind {
                 case "DATABASE" -> {
                     return CREATE_DATABASE;
                 }
-                case "TYPE", "DOMAIN" -> {
+                case "TYPE", "DOMAIN", "COLLATION" -> {
                     return CREATE_TYPE;
                 }
                 case "MODEL" -> {

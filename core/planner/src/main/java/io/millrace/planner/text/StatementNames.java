@@ -92,7 +92,7 @@ public final class StatementNames {
                         case "TABLE", "VIEW" -> Kind.RELATION;
                         case "FUNCTION" -> Kind.FUNCTION;
                         case "MODEL" -> Kind.MODEL;
-                        case "TYPE", "DOMAIN" -> i == 1 ? Kind.TYPE : null;
+                        case "TYPE", "DOMAIN", "COLLATION" -> i == 1 ? Kind.TYPE : null;
                         default -> null;
                     };
             if (kind != null) {

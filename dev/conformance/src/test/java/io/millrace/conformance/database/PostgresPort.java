@@ -51,13 +51,19 @@ import org.postgresql.jdbc.PgResultSet;
 
 /** The SQL port of a project in PostgreSQL's dialect, over served tables in memory, and a JDBC client of it. */
 final class PostgresPort implements AutoCloseable {
-    private static final ReadDefinitions DEFINITIONS = definitions();
-
+    private final ReadDefinitions definitions;
     private final ServedTables tables = new ServedTables(new NoTopics());
-    private final SqlEndpoint endpoint = SqlEndpoint.open(HttpAddress.onThisMachine(0), tables, new Project());
+    private final SqlEndpoint endpoint;
     private final Connection client;
 
     PostgresPort() throws SQLException {
+        this("");
+    }
+
+    /** @param locale see {@link PostgresTables#types} */
+    PostgresPort(String locale) throws SQLException {
+        definitions = definitions(locale);
+        endpoint = SqlEndpoint.open(HttpAddress.onThisMachine(0), tables, new Project(definitions));
         tables.setTypes(new ColumnTypes(ClientTypes.POSTGRES, ColumnTypes.DEFAULT.labels()));
         client = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + endpoint.port() + "/millrace?user=test");
         try (Statement statement = client.createStatement()) {
@@ -65,18 +71,18 @@ final class PostgresPort implements AutoCloseable {
         }
     }
 
-    private static ReadDefinitions definitions() {
+    private static ReadDefinitions definitions(String locale) {
         Definitions all = new Definitions();
         all.add(
                 Script.read(
-                        List.of(new SqlFile("types", String.join(";", PostgresTables.TYPES))),
+                        List.of(new SqlFile("types", String.join(";", PostgresTables.types(locale)))),
                         SqlDialect.POSTGRES.asVariables()),
                 true);
         return new ProjectDefinitions(all, Set.of());
     }
 
-    private static String storedType(String name) {
-        return DEFINITIONS
+    private String storedType(String name) {
+        return definitions
                 .types()
                 .resolve(((TypeDefinition.Domain) TypeParser.parse(Lexer.statement("CREATE DOMAIN d " + name, 0)))
                         .base())
@@ -179,15 +185,10 @@ final class PostgresPort implements AutoCloseable {
     }
 
     /** It has a dialect, and nothing to write or to compute. */
-    private static final class Project implements ProjectEdits, ProjectRelations {
+    private record Project(ReadDefinitions definitions) implements ProjectEdits, ProjectRelations {
         @Override
         public ProjectRelations relations() {
             return this;
-        }
-
-        @Override
-        public ReadDefinitions definitions() {
-            return DEFINITIONS;
         }
 
         @Override

@@ -17,8 +17,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /**
  * Queries in PostgreSQL's dialect have the column names, types and rows that a real PostgreSQL returns, both as materialized views over tables that
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("programs")
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PostgresQueriesTest {
     /** So many random queries share their data. */
     private static final int BATCH = 10;
@@ -38,20 +41,30 @@ class PostgresQueriesTest {
 
     private static final String WAYS = System.getProperty("postgres.ways", "view,port");
 
-    private static PostgresReference postgres;
-    private static PostgresPort port;
-
-    private final SqlSession session = PostgresView.session(PostgresTables.WITH_TYPED, "UTC");
     private final List<String> differences = new ArrayList<>();
+    private PostgresReference postgres;
+    private PostgresPort port;
+    private SqlSession session;
+
+    /** The default collation of ICU on both sides; empty for none. */
+    String locale() {
+        return "";
+    }
 
     @BeforeAll
-    static void start() throws Exception {
-        postgres = new PostgresReference();
-        port = new PostgresPort();
+    void start() throws Exception {
+        postgres = new PostgresReference(locale());
+        port = new PostgresPort(locale());
+    }
+
+    @BeforeEach
+    void beginSession() {
+        session = PostgresView.session(PostgresTables.WITH_TYPED, "UTC", locale());
+        differences.clear();
     }
 
     @AfterAll
-    static void stop() throws Exception {
+    void stop() throws Exception {
         if (postgres != null) {
             postgres.close();
         }
@@ -77,7 +90,7 @@ class PostgresQueriesTest {
         compareListed("guards.sql", Long.getLong("oracle.from", 1));
     }
 
-    private void compareListed(String file, long seed) throws Exception {
+    void compareListed(String file, long seed) throws Exception {
         Pattern only = Pattern.compile(System.getProperty("postgres.only", ""));
         Map<Long, String> queries = new TreeMap<>();
         PostgresTables.lines(file).forEach(query -> queries.put((long) queries.size(), query));

@@ -43,8 +43,17 @@ final class PostgresReference implements AutoCloseable {
 
     private final PostgresServer server;
 
+    private final String textCollation;
+
     PostgresReference() throws Exception {
-        server = PostgresServer.start("jit=off", "client_min_messages=error");
+        this("");
+    }
+
+    /** @param locale its default collation of ICU; empty for the order of code points */
+    PostgresReference(String locale) throws Exception {
+        String[] settings = {"jit=off", "client_min_messages=error"};
+        server = locale.isEmpty() ? PostgresServer.start(settings) : PostgresServer.startWithIcu(locale, settings);
+        textCollation = locale.isEmpty() ? " COLLATE \"C.utf8\"" : "";
         server.execute(FUNCTIONS + "; CREATE EXTENSION citext; " + String.join("; ", PostgresTables.TYPES));
     }
 
@@ -55,16 +64,16 @@ final class PostgresReference implements AutoCloseable {
 
     /** Replaces tables by ones with the final rows. Their text has a collation that knows the case of all letters. */
     void load(List<TableData> tables) throws Exception {
-        server.execute(tables.stream().map(PostgresReference::replacing).collect(Collectors.joining("; ")));
+        server.execute(tables.stream().map(this::replacing).collect(Collectors.joining("; ")));
     }
 
-    private static String replacing(TableData data) {
+    private String replacing(TableData data) {
         String name = data.table().name();
         String rows = data.finalRows().stream()
                 .map(row -> row.stream().map(PostgresValues::literal).collect(Collectors.joining(", ", "(", ")")))
                 .collect(Collectors.joining(", "));
         return "DROP TABLE IF EXISTS " + name + "; "
-                + data.table().stored().replaceAll(" text([,)])", " text COLLATE \"C.utf8\"$1")
+                + data.table().stored().replaceAll(" text([,)])", " text" + textCollation + "$1")
                 + (rows.isEmpty() ? "" : "; INSERT INTO " + name + " VALUES " + rows);
     }
 

@@ -60,7 +60,21 @@ final class PostgresTables {
 
     static final List<String> TYPES = List.of(
             "CREATE TYPE stage AS ENUM ('placed', 'cooking', 'on the way', 'delivered')",
-            "CREATE DOMAIN amount AS numeric(6, 2) CHECK (VALUE >= 0)");
+            "CREATE DOMAIN amount AS numeric(6, 2) CHECK (VALUE >= 0)",
+            "CREATE COLLATION any_case (provider = icu, locale = 'und-u-ks-level2', deterministic = false)",
+            "CREATE DOMAIN caseless AS text COLLATE any_case",
+            "CREATE COLLATION phonebook (provider = icu, locale = 'de-u-co-phonebk-kn')",
+            "CREATE DOMAIN german AS text COLLATE phonebook");
+
+    /** For a project whose database has this default collation of ICU; empty for none. */
+    static List<String> types(String locale) {
+        return locale.isEmpty()
+                ? TYPES
+                : Stream.concat(
+                                TYPES.stream(),
+                                Stream.of("CREATE COLLATION \"default\" (provider = icu, locale = '" + locale + "')"))
+                        .toList();
+    }
 
     /** Of the types that are stored as text. */
     static final List<Column> TYPED_COLUMNS = List.of(

@@ -1,6 +1,7 @@
 package io.millrace.conformance.database;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.TextType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -13,6 +14,7 @@ import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,6 +43,7 @@ final class PostgresValues {
                     ? elements.map(each -> parse("int", each)).toArray(Integer[]::new)
                     : elements.toArray(String[]::new);
         }
+        InfiniteTime infinite = InfiniteTime.parse(text);
         return switch (type.replaceFirst("\\(.*", "")) {
             case "boolean" -> Boolean.valueOf(text);
             case "smallint" -> Short.valueOf(text);
@@ -53,10 +56,11 @@ final class PostgresValues {
                                 RoundingMode.UNNECESSARY);
             case "real" -> Float.valueOf(text);
             case "float8" -> Double.valueOf(text);
-            case "date" -> LocalDate.parse(text);
+            case "date" -> infinite != null ? infinite.date() : LocalDate.parse(text);
             case "time" -> LocalTime.parse(text);
-            case "timestamp" -> LocalDateTime.parse(text);
-            case "timestamptz" -> LocalDateTime.parse(text).toInstant(ZoneOffset.UTC);
+            case "timestamp" -> infinite != null ? infinite.timestamp() : LocalDateTime.parse(text);
+            case "timestamptz" ->
+                (infinite != null ? infinite.timestamp() : LocalDateTime.parse(text)).toInstant(ZoneOffset.UTC);
             case "bytea" -> HexFormat.of().parseHex(text);
             default -> text;
         };
@@ -66,6 +70,8 @@ final class PostgresValues {
     static String literal(@Nullable Object value) {
         if (value == null) {
             return "NULL";
+        } else if (infinite(value) != null) {
+            return "'" + infinite(value) + "'";
         }
         String text = value instanceof Object[] array
                 ? Stream.of(array)
@@ -116,7 +122,7 @@ final class PostgresValues {
     static String typeName(JsonNode postgresType) {
         return postgresType
                 .asText()
-                .replaceFirst("character varying|citext|stage|point|xml", "text")
+                .replaceFirst("character varying|citext|stage|point|xml|caseless|german", "text")
                 .replace("amount", "numeric");
     }
 
@@ -162,7 +168,9 @@ final class PostgresValues {
 
     /** As PostgreSQL's JSON has it. */
     static String shown(@Nullable Object value) {
-        if (value instanceof LocalDateTime timestamp) {
+        if (infinite(value) != null) {
+            return Objects.requireNonNull(infinite(value));
+        } else if (value instanceof LocalDateTime timestamp) {
             return timestamp.toLocalDate() + "T" + shown(timestamp.toLocalTime());
         } else if (value instanceof LocalTime time) {
             return java.time.format.DateTimeFormatter.ISO_LOCAL_TIME.format(time);
@@ -170,5 +178,16 @@ final class PostgresValues {
             return Stream.of(array).map(PostgresValues::shown).toList().toString();
         }
         return value instanceof byte[] bytes ? "\\x" + HexFormat.of().formatHex(bytes) : String.valueOf(value);
+    }
+
+    /** The text of an infinite date or timestamp, as the engine or JDBC has it; null for any other value. */
+    private static @Nullable String infinite(@Nullable Object value) {
+        long days = value instanceof LocalDate date
+                ? date.toEpochDay()
+                : value instanceof LocalDateTime time
+                        ? time.toLocalDate().toEpochDay()
+                        : value instanceof Instant instant ? Math.floorDiv(instant.getEpochSecond(), 86_400) : 0;
+        boolean isOfJdbc = Math.abs(days) > Integer.MAX_VALUE;
+        return isOfJdbc || InfiniteTime.ofDays(days) != null ? (days > 0 ? "infinity" : "-infinity") : null;
     }
 }

@@ -35,9 +35,14 @@ final class PostgresView {
 
     /** @param tables their fields have the types of PostgreSQL */
     static SqlSession session(List<InputTable> tables, String zone) {
+        return session(tables, zone, "");
+    }
+
+    /** @param locale see {@link PostgresTables#types} */
+    static SqlSession session(List<InputTable> tables, String zone, String locale) {
         SqlSession session = new SqlSession(PlannerOptions.defaults());
         session.execute(statement("SET 'table.local-time-zone' = '" + zone + "'"));
-        PostgresTables.TYPES.forEach(type -> session.execute(statement(type)));
+        PostgresTables.types(locale).forEach(type -> session.execute(statement(type)));
         tables.forEach(table -> session.execute(statement(table.planned())));
         return session;
     }

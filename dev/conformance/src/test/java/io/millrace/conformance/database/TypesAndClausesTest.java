@@ -68,6 +68,7 @@ class TypesAndClausesTest {
         float8   ; 1790000001|1790000002|1790000003
         interval ; 1 day=24:00:00|1 mon=30 days|100:00:00|-00:00:01.5
         jsonb    ; 1=1.0|{"a": [2.5]}={"a": [2.50]}|"1"|null
+        caseless ; ann=Ann=ANN|bo=Bo|Cy|é=É|e
         """)
     void aTypeMeansTheSameInEveryClause(String type, String values) throws Exception {
         compare(type, values);
@@ -81,16 +82,17 @@ class TypesAndClausesTest {
         bpchar         ; a=a  |B|ab
         char(3)        ; a  |   |B  |abc
         text           ; a||A|a |é|😀|ﬁ
+        german         ; ad|Ä|af|B|a2|a10|
         boolean        ; true|false
         smallint       ; -32768|0|7|32767
         int            ; -7|0|1|1000000
         bigint         ; -5000000000|0|3|9000000000
         numeric(10, 2) ; -2.50|0.00|2.68|10.00
         numeric        ; -2.5|0|0.001|10
-        date           ; 1969-12-31|2024-02-29|2026-01-31
+        date           ; 1969-12-31|infinity|2024-02-29|9999-12-31|-infinity
         time           ; 00:00:00|09:30:00.5|23:59:59
-        timestamp      ; 1969-12-31T23:59:59.999999|2026-01-31T23:59:59.999998|2026-01-31T23:59:59.999999
-        timestamptz    ; 1969-12-31T23:59:59.999999|2026-01-31T23:59:59.999998|2026-01-31T23:59:59.999999
+        timestamp      ; 1969-12-31T23:59:59.999999|-infinity|infinity|2026-01-31T23:59:59.999998|2026-01-31T23:59:59.999999
+        timestamptz    ; infinity|1969-12-31T23:59:59.999999|-infinity|2026-01-31T23:59:59.999998|2026-01-31T23:59:59.999999
         bytea          ; 00||7f|80|ff00
         uuid           ; 0a1b2c3d-0000-4000-8000-00000000000a|f0000000-0000-4000-8000-00000000000b
         inet           ; 9.1.1.1|10.0.0.2|10.0.0.10/8|::1
@@ -98,6 +100,7 @@ class TypesAndClausesTest {
         int[]          ; 1||1,NULL|1,2|10
         float8[]       ; NaN|0,1=-0,1|2,NULL
         interval[]     ; 1 day=24:00:00|1 mon,NULL=30 days,NULL|100:00:00
+        caseless[]     ; ann=Ann|bo,Cy=BO,cy|cy
         citext[]       ; ann=Ann|bo,Cy=BO,cy|cy
         jsonb[]        ; 1=1.0|2,NULL=2.00,NULL|true
         """)
@@ -105,7 +108,26 @@ class TypesAndClausesTest {
         compare(type, values);
     }
 
+    @Tag("extended")
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = ';', textBlock = """
+        text    ; de Vries|Zoe|a||A|a |é|f|😀
+        citext  ; ann=Ann=ANN|é=É|Cy|f
+        char(3) ; a  |   |B  |é  |f-1
+        """)
+    void soDoStringsUnderADefaultCollation(String type, String values) throws Exception {
+        try (PostgresReference english = new PostgresReference("en-US");
+                PostgresPort collated = new PostgresPort("en-US")) {
+            compare(type, values, english, collated, "en-US");
+        }
+    }
+
     private static void compare(String type, String values) throws Exception {
+        compare(type, values, postgres, port, "");
+    }
+
+    private static void compare(
+            String type, String values, PostgresReference postgres, PostgresPort port, String locale) throws Exception {
         List<String> differences = new ArrayList<>();
         List<String> refused = List.of(REFUSED.getOrDefault(type, "").split(", ", -1));
         List<PostgresTables.Column> columns = List.of(
@@ -122,7 +144,7 @@ class TypesAndClausesTest {
             queries.replaceAll((name, template) -> query(template, type, values, random));
             postgres.load(data);
             port.load(data.get(0));
-            SqlSession session = PostgresView.session(tables, "UTC");
+            SqlSession session = PostgresView.session(tables, "UTC", locale);
             JsonNode answers = postgres.answers(List.copyOf(queries.values()), "UTC");
             // PostgreSQL lacks some functions for a type, such as the sum of texts.
             assertThat(answers.findValuesAsText("error")).hasSizeLessThan(CLAUSES.size() / 4);

@@ -215,6 +215,25 @@ class FlinkDeployerTest {
     }
 
     @Test
+    void onlyAJobWithACollationBringsIcu() throws Exception {
+        for (String collation : List.of("C", "sv-x-icu")) {
+            Path file = folder.resolve(collation + ".jar");
+            PlannedScript script = runtime.plan(Script.of("job.sql", """
+                    SET 'table.sql-dialect' = 'postgres';
+                    CREATE TABLE words (word text) WITH (connector = 'datagen');
+                    CREATE TABLE early (word text) WITH (connector = 'blackhole');
+                    INSERT INTO early SELECT reverse(word) FROM words WHERE word < 'z' COLLATE "%s";
+                    """.formatted(collation)));
+            ClusterJar.of(script, runtime.userClasses(), List.of()).write(file);
+            try (JarFile jar = new JarFile(file.toFile())) {
+                assertThat(jar.stream().anyMatch(entry -> entry.getName().startsWith("lib/icu4j-")))
+                        .as(collation)
+                        .isEqualTo(!collation.equals("C"));
+            }
+        }
+    }
+
+    @Test
     void kafkaTablesHaveTheGuaranteesOfTheNativeEngine() {
         PlannedScript script = plan(NO_BROKER, """
                 CREATE TABLE plain (country STRING) WITH (%1$s);

@@ -1,6 +1,7 @@
 package io.millrace.flink.job;
 
 import io.millrace.base.AtomicFile;
+import io.millrace.plan.postgres.collation.CollatedType;
 import io.millrace.planner.result.PlannedScript;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,6 +44,9 @@ public final class JobJar {
 
     /** A function that a plan holds as an object. */
     private static final Pattern CLASS_IN_PLAN = Pattern.compile("\"class\"\\s*:\\s*\"([\\w.$]+)\"");
+
+    /** All jobs have the kernels, which name this library of 15 MB. Only collations and users' functions call it. */
+    private static final String ICU = "icu4j";
 
     private final List<PlannedScript> scripts;
     private final Class<?> main;
@@ -150,6 +154,12 @@ public final class JobJar {
 
     private Set<Path> libraries() {
         Set<Path> all = new LinkedHashSet<>(needed.libraries());
+        if (scripts.stream()
+                .noneMatch(script -> CollatedType.mayBeIn(script.planJson())
+                        || !script.jars().isEmpty()
+                        || !script.functionSources().java().isEmpty())) {
+            all.removeIf(jar -> FlinkDistribution.artifact(jar.toString()).equals(ICU));
+        }
         scripts.stream()
                 .flatMap(script -> script.jars().stream())
                 .forEach(jar ->

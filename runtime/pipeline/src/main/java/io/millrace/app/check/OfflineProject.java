@@ -379,7 +379,7 @@ public final class OfflineProject {
             new ProjectIndexes(catalog).warnings(served).forEach(this::addWarning);
             catalog.files().stream()
                     .flatMap(file -> file.schema().stream())
-                    .flatMap(schema -> schema.warnings().stream())
+                    .flatMap(schema -> schema.warnings(catalog.forReads().types()).stream())
                     .forEach(this::addWarning);
         }
     }

@@ -81,7 +81,8 @@ public final class DatabaseComparison {
         }
         Map<String, String> all = new HashMap<>(options);
         all.keySet().removeIf(key -> key.startsWith("debezium.database."));
-        all.putAll(substitute);
+        // What is read, and how, stays the project's choice.
+        substitute.forEach((key, value) -> all.compute(key, (same, own) -> key.startsWith("scan.") ? own : value));
         return all;
     }
 

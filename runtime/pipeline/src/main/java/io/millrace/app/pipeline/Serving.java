@@ -7,6 +7,7 @@ import io.millrace.kafka.ServedIndex;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Script;
@@ -129,10 +130,14 @@ public final class Serving implements AutoCloseable {
         return server.tables();
     }
 
-    /** @param catalog the project's newest SQL, which has the labels of its enums; null where that is not known */
+    /** @param catalog the project's newest SQL, which has its collations and the labels of its enums; null where that is not known */
     public void showTypes(ClientTypes clients, Supplier<@Nullable ProjectCatalog> catalog) {
-        tables().setTypes(new ColumnTypes(clients, type -> Optional.ofNullable(catalog.get())
-                .flatMap(known -> known.forReads().types().labels(type))));
+        Supplier<UserTypes> types = () -> Optional.ofNullable(catalog.get())
+                .map(known -> known.forReads().types())
+                .orElse(UserTypes.NONE);
+        tables().setTypes(new ColumnTypes(clients, type -> types.get().labels(type), type -> types.get()
+                .collations()
+                .findOrDefault(type)));
     }
 
     public BrokerAcls acls() {

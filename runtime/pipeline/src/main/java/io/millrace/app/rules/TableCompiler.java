@@ -2,6 +2,7 @@ package io.millrace.app.rules;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.plan.postgres.TextKernels;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.planner.postgres.RowBinder;
 import io.millrace.planner.postgres.syntax.Clause;
@@ -154,13 +155,19 @@ public final class TableCompiler {
                 sequence.isEmpty()
                         ? TableRules.Identity.NONE
                         : column.isAlwaysGenerated() ? TableRules.Identity.ALWAYS : TableRules.Identity.BY_DEFAULT,
-                text == null ? UnaryOperator.identity() : canonical(text),
+                text == null
+                        ? UnaryOperator.identity()
+                        : canonical(text, project.binder().types().maxLength(written)),
                 text == null
                         ? TableRules.Equality.PLAIN
-                        : LOOSE.contains(text.family()) ? TableRules.Equality.LOOSE : TableRules.Equality.CANONICAL));
+                        : LOOSE.contains(text.family())
+                                        || (text.family() == TextType.Family.COLLATED && text.hasSpellings())
+                                ? TableRules.Equality.LOOSE
+                                : TableRules.Equality.CANONICAL));
     }
 
-    private UnaryOperator<Object> canonical(TextType type) {
+    /** @param maxLength that of a {@code varchar(n)}, which a type with a collation does not keep */
+    private UnaryOperator<Object> canonical(TextType type, int maxLength) {
         TypeDefinition defined = project.binder().types().definition(type).orElse(null);
         UnaryOperator<Object> single = value -> {
             if (defined instanceof TypeDefinition.Enumeration known
@@ -171,9 +178,13 @@ public final class TableCompiler {
                         "Its labels are: " + String.join(", ", known.labels()) + ".");
             }
             try {
-                return defined != null ? value : type.canonical(value.toString());
+                return defined != null
+                        ? value
+                        : type.family() == TextType.Family.COLLATED
+                                ? TextKernels.fitted(value.toString(), maxLength)
+                                : type.canonical(value.toString());
             } catch (IllegalArgumentException | ArithmeticException e) {
-                throw type.length() > 0
+                throw type.length() > 0 || type.family() == TextType.Family.COLLATED
                         ? new SqlFailure(SqlState.TOO_LONG, String.valueOf(e.getMessage()))
                         : CompiledFormula.failure(e);
             }
@@ -235,12 +246,20 @@ public final class TableCompiler {
 
     @SuppressWarnings("NullAway") // it cannot see in a class file that the result of the function is nullable
     private void addUnique(TableConstraint constraint) {
-        List<CompiledFormula> keys =
-                constraint.keys().stream().map(key -> immutable(key, null)).toList();
+        List<CompiledFormula> keys = constraint.keys().stream()
+                .map(key ->
+                        project.binder().types().collations().applies(key.collation()) ? key : key.withoutCollation())
+                .map(key -> immutable(key, null))
+                .toList();
         CompiledFormula condition =
                 constraint.condition().isEmpty() ? null : immutable(constraint.condition(), BOOLEAN);
         uniques.add(new TableRules.Unique(
-                constraint.name(), constraint.keys().stream().map(Clause::sql).toList(), condition != null, values -> {
+                constraint.name(),
+                constraint.keys().stream()
+                        .map(key -> key.withoutCollation().sql())
+                        .toList(),
+                condition != null,
+                values -> {
                     if (condition != null && !Boolean.TRUE.equals(condition.evaluate(values))) {
                         return null;
                     }

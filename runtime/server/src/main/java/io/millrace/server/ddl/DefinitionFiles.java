@@ -260,7 +260,7 @@ final class DefinitionFiles {
             FileChanges.readable(file)
                     .schema()
                     .orElseThrow()
-                    .warnings()
+                    .warnings(next.forReads().types())
                     .forEach(warning -> notices.add(warning.message() + ". " + warning.hint()));
             created = Objects.requireNonNull(find(next, ddl.kind(), ddl.name()));
             if (Objects.requireNonNull(file.script()).statements().stream().anyMatch(SqlStatement::isPythonFunction)) {

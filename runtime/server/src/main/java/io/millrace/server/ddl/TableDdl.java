@@ -62,7 +62,9 @@ final class TableDdl {
 
     /** @param text the statement, without comments */
     ProjectEdits.Defined run(SchemaStatement statement, String text) throws IOException {
-        statement.notices().forEach(this::warn);
+        statement.notices().stream()
+                .filter(project.binder().types().collations()::holds)
+                .forEach(this::warn);
         String name = "project";
         if (statement instanceof SchemaStatement.AlterTable alter) {
             name = resolve(alter.table(), each -> find(project.catalog(), each) != null);

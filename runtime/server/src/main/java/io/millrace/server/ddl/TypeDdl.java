@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Runs a client's {@code CREATE}, {@code ALTER} or {@code DROP} of a type or a domain. */
+/** Runs a client's {@code CREATE}, {@code ALTER} or {@code DROP} of a type, a domain or a collation. */
 record TypeDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.DdlClient client) {
     ProjectEdits.Defined run(SqlStatement statement) throws IOException {
         ProjectCatalog catalog = files.catalog();
@@ -26,6 +26,8 @@ record TypeDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.D
         boolean creates = statement.kind() == StatementKind.CREATE_TYPE;
         if (existing == null && !creates && statement.hasLeading("IF")) {
             return new ProjectEdits.Defined(name, List.of("type \"" + name + "\" does not exist, skipping"));
+        } else if (existing != null && creates && statement.hasLeading("IF")) {
+            return new ProjectEdits.Defined(name, List.of("\"" + name + "\" already exists, skipping"));
         } else if (creates != (existing == null)) {
             throw new SqlFailure(
                     creates ? SqlState.DUPLICATE_OBJECT : SqlState.UNKNOWN_SETTING,

@@ -111,8 +111,10 @@ public final class Replica implements AutoCloseable {
         ReadDefinitions definitions = relations.definitions();
         served.setPolicyEvaluator(new SqlPolicies(served, () -> definitions));
         UserTypes types = relations.definitions().types();
-        served.setTypes(
-                new ColumnTypes(ownTypes == ClientTypes.POSTGRES ? ownTypes : schema.clientTypes(), types::labels));
+        served.setTypes(new ColumnTypes(
+                ownTypes == ClientTypes.POSTGRES ? ownTypes : schema.clientTypes(),
+                types::labels,
+                types.collations()::findOrDefault));
         served.setCreatedIndexes(served.createdIndexes()); // their expressions may use the new functions
     }
 

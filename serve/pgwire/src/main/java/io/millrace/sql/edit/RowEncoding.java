@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.millrace.data.InfiniteTime;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.serve.store.RowKey;
 import io.millrace.serve.table.TableColumn;
@@ -257,7 +258,8 @@ public final class RowEncoding {
         if (value instanceof BigDecimal decimal) {
             return decimal.precision() <= size;
         } else if (value instanceof Temporal time && time.isSupported(ChronoField.YEAR)) {
-            return time.get(ChronoField.YEAR) >= 0 && time.get(ChronoField.YEAR) <= MAX_YEAR;
+            int year = time.get(ChronoField.YEAR);
+            return (year >= 0 && year <= MAX_YEAR) || InfiniteTime.ofYear(year) != null;
         }
         return !(type.startsWith("TINYINT") && value instanceof Number n && n.byteValue() != n.longValue());
     }

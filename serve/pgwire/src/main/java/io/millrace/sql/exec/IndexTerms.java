@@ -36,6 +36,23 @@ public record IndexTerms(Supplier<ReadDefinitions> definitions) implements Table
         }
     }
 
+    @Override
+    public Optional<Attribute> collated(TableDescriptor table, ServedIndex.Term term) {
+        boolean hasCollations = definitions.get().types().collations().isDefaultDefined()
+                || term.isExpression()
+                || Optional.ofNullable(table.column(term.text()))
+                        .flatMap(TableColumn::textType)
+                        .isPresent();
+        try {
+            ReadPlan sorted = hasCollations ? plan(table, term, true) : null;
+            return sorted != null && sorted.isOrderedByCollation()
+                    ? Optional.of(sorted.asIndexTerm()).filter(key -> !key.equals(bind(table, term)))
+                    : Optional.empty();
+        } catch (SqlFailure e) {
+            return Optional.empty(); // its values have no order
+        }
+    }
+
     /** @throws SqlFailure if the term does not fit the table */
     public Attribute bind(TableDescriptor table, ServedIndex.Term term) {
         TableColumn column = term.isExpression() ? null : table.column(term.text());
@@ -47,19 +64,18 @@ public record IndexTerms(Supplier<ReadDefinitions> definitions) implements Table
         } else if (column == null && !term.isExpression()) {
             throw new SqlFailure(SqlState.UNKNOWN_COLUMN, "column \"" + term.text() + "\" does not exist");
         }
-        String query = "SELECT (" + (hasSpellings ? Token.name(term.text()) : term.text()) + ") FROM "
-                + Token.name(table.name()) + (hasSpellings ? " ORDER BY 1" : "");
+        return plan(table, term, hasSpellings).asIndexTerm();
+    }
+
+    private ReadPlan plan(TableDescriptor table, ServedIndex.Term term, boolean isSorted) {
+        String query = "SELECT (" + (term.isExpression() ? term.text() : Token.name(term.text())) + ") FROM "
+                + Token.name(table.name()) + (isSorted ? " ORDER BY 1" : "");
         ReadCatalog catalog = new ReadCatalog(
                 definitions.get(),
                 name -> Optional.of(table).filter(own -> own.name().equals(name)),
                 SearchPath.DEFAULT,
                 Instant.EPOCH.atZone(ZoneOffset.UTC));
         return new ReadPlan(
-                        new QuerySyntax(Statements.of(query).get(0)),
-                        catalog,
-                        List.of(),
-                        true,
-                        name -> Optional.empty())
-                .asIndexTerm();
+                new QuerySyntax(Statements.of(query).get(0)), catalog, List.of(), true, name -> Optional.empty());
     }
 }

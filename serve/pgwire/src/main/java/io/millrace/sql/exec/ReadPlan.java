@@ -198,4 +198,11 @@ public final class ReadPlan {
                     "Select it as a column of the view, and index that.");
         }
     }
+
+    /** Whether the one column of such a query is a string whose order is not that of its code points. */
+    boolean isOrderedByCollation() {
+        return bound.types().get(0).kind().isString()
+                && !bound.order().isEmpty()
+                && !bound.order().get(0).column().equals(bound.columns().get(0));
+    }
 }

@@ -2,6 +2,7 @@ package io.millrace.sql.exec;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.DivisionByZeroException;
 import io.millrace.plan.postgres.KernelValues;
 import java.math.BigDecimal;
@@ -143,7 +144,9 @@ final class Values {
     static BinaryOperator<Object> arithmetic(String symbol, LogicalType type) {
         if (type.is(LogicalTypeFamily.TIMESTAMP)) {
             long factor = symbol.equals("-") ? -1000 : 1000;
-            return (time, millis) -> Math.addExact((Long) time, Math.multiplyExact(factor, (long) (Long) millis));
+            return (time, millis) -> InfiniteTime.ofMicros((Long) time) != null
+                    ? time
+                    : Math.addExact((Long) time, Math.multiplyExact(factor, (long) (Long) millis));
         } else if (type.is(LogicalTypeFamily.APPROXIMATE_NUMERIC) && !symbol.equals("MOD")) {
             return (left, right) ->
                     fitted(floating(symbol, ((Number) left).doubleValue(), ((Number) right).doubleValue()), type);

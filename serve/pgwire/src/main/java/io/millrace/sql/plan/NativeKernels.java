@@ -5,8 +5,10 @@ import static io.millrace.optimizer.logical.Scalars.operand;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
+import io.millrace.plan.postgres.DateKernels;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.postgres.KernelValues;
+import io.millrace.sql.text.Token;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Objects;
@@ -37,23 +39,37 @@ final class NativeKernels {
         String sql =
                 switch (kernel.method().getName()) {
                     case "textValue", "floatValue", "integerValue" -> sql(0);
-                    case "timestampValue" -> operand(call, 0).type().is(LogicalTypeFamily.TIMESTAMP) ? sql(0) : null;
+                    case "timestampValue" ->
+                        operand(call, 0).type().is(LogicalTypeFamily.TIMESTAMP)
+                                ? finite(0, DateKernels.NO_NUMBER)
+                                : null;
                     case "toLocal", "toInstant" -> literal(1).equals("UTC") ? sql(0) : null;
                     case "scaled" ->
                         literal(1) instanceof Integer scale
                                 ? sql(0) + " * "
                                         + BigDecimal.ONE.movePointLeft(scale).toPlainString()
                                 : null;
-                    case "microsBetween", "dateDifference" -> sql(0) + " - " + sql(1);
-                    case "dateAndTime" -> sql(0) + " * 86400000000 + " + sql(1) + " * 1000::BIGINT";
+                    case "microsBetween", "dateDifference" ->
+                        finite(0, DateKernels.NO_DIFFERENCE) + " - " + finite(1, DateKernels.NO_DIFFERENCE);
+                    case "dateAndTime" ->
+                        sql(0) + " * 86400000000"
+                                + (literal(1).equals(0)
+                                        ? ""
+                                        : " + " + ifInfinite(0, "0 * " + sql(1), sql(1)) + " * 1000::BIGINT");
                     case "timestampDate" -> "make_timestamp(" + sql(0) + ")::DATE - DATE '1970-01-01'";
                     case "dateTrunc" ->
                         UNITS.contains(literal(0))
-                                ? "epoch_us(date_trunc(" + sql(0) + ", make_timestamp(" + sql(1) + ")))"
+                                ? ifInfinite(
+                                        1,
+                                        sql(1),
+                                        "epoch_us(date_trunc(" + sql(0) + ", make_timestamp(" + sql(1) + ")))")
                                 : null;
                     case "timestampField" ->
                         FIELDS.contains(literal(0))
-                                ? "date_part(" + sql(0) + ", make_timestamp(" + sql(1) + "))"
+                                ? ifInfinite(
+                                        1,
+                                        literal(0).equals("year") ? error(DateKernels.NO_NUMBER) : "NULL",
+                                        "date_part(" + sql(0) + ", make_timestamp(" + sql(1) + "))")
                                 : null;
                     case "cardinality" -> "len(" + sql(0) + ")";
                     case "integerAbs", "floatAbs", "numericAbs" -> "abs(" + sql(0) + ")";
@@ -78,6 +94,18 @@ final class NativeKernels {
         }
         return sql(0) + (isAll ? " NOT" : "") + " IN (SELECT unnest(" + Representation.literal(elements, array.type())
                 + "))";
+    }
+
+    private String finite(int position, String message) {
+        return ifInfinite(position, error(message), sql(position));
+    }
+
+    private String ifInfinite(int position, String infinite, String finite) {
+        return Representation.ifInfinite(sql(position), operand(call, position).type(), infinite, finite);
+    }
+
+    private static String error(String message) {
+        return "error(" + Token.string(message) + ")";
     }
 
     private String sql(int position) {

@@ -2,6 +2,7 @@ package io.millrace.sql.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
+import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.JsonKernels;
 import io.millrace.plan.postgres.KernelValues;
 import io.millrace.sql.text.Token;
@@ -15,8 +16,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.jspecify.annotations.Nullable;
 
@@ -133,9 +136,31 @@ public final class Representation {
         return values;
     }
 
+    /** Chooses between two expressions by whether a date or timestamp is infinite. */
+    static String ifInfinite(String sql, LogicalType type, String infinite, String finite) {
+        return "(CASE WHEN " + sql + " IN (" + number(InfiniteTime.NEGATIVE, type) + ", "
+                + number(InfiniteTime.POSITIVE, type) + ") THEN " + infinite + " ELSE " + finite + " END)";
+    }
+
+    private static long number(InfiniteTime infinite, LogicalType type) {
+        return type.is(LogicalTypeRoot.DATE) ? infinite.days() : infinite.micros();
+    }
+
+    /** DuckDB reads the word as an infinite value of its own. */
+    private static String ofTimeText(String sql, LogicalType type, String finite) {
+        return Stream.of(InfiniteTime.values())
+                .map(each -> " WHEN '" + each.text() + "' THEN " + number(each, type))
+                .collect(Collectors.joining("", "(CASE " + sql, " ELSE " + finite + " END)"));
+    }
+
+    private static String days(String sql) {
+        return sql + "::DATE - DATE '1970-01-01'";
+    }
+
     /** A column as the scan of a served table gives it. */
     static String ofStored(String sql, LogicalType type) {
         return switch (type.getTypeRoot()) {
+            case DATE -> cast(days(sql), type);
             case TIME_WITHOUT_TIME_ZONE -> cast(sql + " // 1000", type);
             case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> "epoch_us(" + sql + ")";
             default -> ofJson(sql, type);
@@ -145,9 +170,10 @@ public final class Representation {
     /** @param sql a value in the JSON of served rows, without the quotes of a string */
     static String ofJson(String sql, LogicalType type) {
         return switch (type.getTypeRoot()) {
-            case DATE -> cast(sql + "::DATE - DATE '1970-01-01'", type);
+            case DATE -> cast(ofTimeText(sql, type, days(sql)), type);
             case TIME_WITHOUT_TIME_ZONE -> cast("epoch_ms(" + sql + "::TIME)", type);
-            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> "epoch_us(" + sql + "::TIMESTAMP)";
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
+                ofTimeText(sql, type, "epoch_us(" + sql + "::TIMESTAMP)");
             case BINARY, VARBINARY -> "lower(hex(from_base64(" + sql + ")))";
             case ARRAY ->
                 "list_transform(json_extract_string(" + sql + ", '$[*]'), lambda e: " + ofJson("e", element(type))

@@ -151,7 +151,8 @@ final class ScalarPrinter {
     private static String arithmetic(Call call, List<String> operands) {
         String name = Scalars.operator(call);
         if (call.type().is(LogicalTypeFamily.TIMESTAMP)) {
-            return operands.get(0) + " " + name + " 1000 * " + operands.get(1);
+            String time = operands.get(0);
+            return Representation.ifInfinite(time, call.type(), time, time + " " + name + " 1000 * " + operands.get(1));
         } else if (call.type() instanceof DecimalType result) {
             // DuckDB keeps the result of two short decimals at 18 digits.
             return infix(

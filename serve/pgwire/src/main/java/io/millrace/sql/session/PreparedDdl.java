@@ -35,6 +35,7 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
             "schema",
             "type",
             "domain",
+            "collation",
             "sequence",
             "index",
             "extension",

@@ -105,6 +105,7 @@ final class QueryPlanner {
     boolean applies() {
         return session.relations().isPostgres()
                 || session.tables().clientTypes() == ClientTypes.POSTGRES
+                || types().collations().isDefaultDefined()
                 || cached().get(
                                 APPLIES,
                                 () -> new TypedColumns(query, namedTables()).hasStrictType()

@@ -1,5 +1,6 @@
 package io.millrace.sql.type;
 
+import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.Interval;
 import io.millrace.plan.postgres.Network;
 import io.millrace.sql.text.SqlFailure;
@@ -74,6 +75,21 @@ public final class BinaryValues {
 
     private static byte[] number(long value, int bytes) {
         return Arrays.copyOfRange(ByteBuffer.allocate(8).putLong(value).array(), 8 - bytes, 8);
+    }
+
+    private static LocalDate date(int days) {
+        return switch (days) {
+            case Integer.MAX_VALUE -> InfiniteTime.POSITIVE.date();
+            case Integer.MIN_VALUE -> InfiniteTime.NEGATIVE.date();
+            default -> ORIGIN.toLocalDate().plusDays(days);
+        };
+    }
+
+    private static LocalDateTime timestamp(long micros) {
+        if (micros == Long.MAX_VALUE || micros == Long.MIN_VALUE) {
+            return (micros > 0 ? InfiniteTime.POSITIVE : InfiniteTime.NEGATIVE).timestamp();
+        }
+        return ORIGIN.plus(micros, ChronoUnit.MICROS);
     }
 
     private static long days(LocalDate date) {
@@ -190,10 +206,10 @@ public final class BinaryValues {
                 in.get(bytes);
                 yield bytes;
             }
-            case DATE -> ORIGIN.toLocalDate().plusDays(in.getInt());
+            case DATE -> date(in.getInt());
             case TIME -> LocalTime.ofNanoOfDay(in.getLong() * 1_000);
-            case TIMESTAMP -> ORIGIN.plus(in.getLong(), ChronoUnit.MICROS);
-            case TIMESTAMPTZ -> ORIGIN.plus(in.getLong(), ChronoUnit.MICROS).atOffset(ZoneOffset.UTC);
+            case TIMESTAMP -> timestamp(in.getLong());
+            case TIMESTAMPTZ -> timestamp(in.getLong()).atOffset(ZoneOffset.UTC);
             case INTERVAL -> in.getLong() + " microseconds " + in.getInt() + " days " + in.getInt() + " months";
             case INT2VECTOR -> throw invalid(type);
             case INET, CIDR -> readNetwork(in, type);

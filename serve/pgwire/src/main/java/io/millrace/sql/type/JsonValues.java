@@ -4,12 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import io.millrace.data.InfiniteTime;
 import java.math.BigDecimal;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
+import java.time.temporal.Temporal;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +45,12 @@ public final class JsonValues {
 
     /** A single value, without quotes. */
     public static String text(Object value) {
-        if (value instanceof byte[] bytes) {
+        InfiniteTime infinite = value instanceof Temporal time && time.isSupported(ChronoField.YEAR)
+                ? InfiniteTime.ofYear(time.get(ChronoField.YEAR))
+                : null;
+        if (infinite != null) {
+            return infinite.text();
+        } else if (value instanceof byte[] bytes) {
             return Base64.getEncoder().encodeToString(bytes);
         } else if (value instanceof LocalTime time) {
             return DateTimeFormatter.ISO_LOCAL_TIME.format(time);

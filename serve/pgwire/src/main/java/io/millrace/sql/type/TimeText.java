@@ -1,5 +1,6 @@
 package io.millrace.sql.type;
 
+import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.DateKernels;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -55,7 +56,7 @@ final class TimeText {
 
     /** 1 for infinity, -1 for its opposite, else 0. */
     static int infinity(int year) {
-        return Integer.signum(year / INFINITE_YEAR);
+        return Integer.signum(InfiniteTime.ofYear(year) != null ? year : year / INFINITE_YEAR);
     }
 
     private static String time(LocalTime time) {
@@ -75,6 +76,10 @@ final class TimeText {
 
     /** What the type has no use for is passed over: drivers send a zone with everything. */
     static Object read(String text, BaseType type, ZoneId zone) {
+        InfiniteTime infinite = type == BaseType.TIME ? null : InfiniteTime.parse(text);
+        if (infinite != null) {
+            return valueOf(infinite, type);
+        }
         Matcher parts = PARTS.matcher(text);
         if (!parts.matches() || parts.group(type == BaseType.TIME ? 2 : 1) == null) {
             throw new DateTimeException(text);
@@ -91,6 +96,14 @@ final class TimeText {
             case DATE -> date;
             case TIMESTAMP -> date.atTime(time);
             default -> instant(date.atTime(time), parts.group(3), zone);
+        };
+    }
+
+    private static Object valueOf(InfiniteTime infinite, BaseType type) {
+        return switch (type) {
+            case DATE -> infinite.date();
+            case TIMESTAMP -> infinite.timestamp();
+            default -> infinite.timestamp().atOffset(ZoneOffset.UTC);
         };
     }
 

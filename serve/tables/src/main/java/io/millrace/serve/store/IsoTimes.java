@@ -1,5 +1,6 @@
 package io.millrace.serve.store;
 
+import io.millrace.data.InfiniteTime;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -19,7 +20,8 @@ final class IsoTimes {
     static LocalDateTime timestamp(String text) {
         int separator = Math.max(text.indexOf('T'), text.indexOf(' '));
         if (separator < 0) {
-            return date(text).atStartOfDay();
+            InfiniteTime infinite = InfiniteTime.parse(text);
+            return infinite != null ? infinite.timestamp() : date(text).atStartOfDay();
         }
         int end = separator + 1;
         while (end < text.length() && text.charAt(end) >= '.' && text.charAt(end) <= ':') {
@@ -68,7 +70,8 @@ final class IsoTimes {
 
     static void write(LocalDate date, JsonOutput out) {
         if (date.getYear() < 0 || date.getYear() > 9999) {
-            out.ascii(date.toString());
+            InfiniteTime infinite = InfiniteTime.ofDays(date.toEpochDay());
+            out.ascii(infinite != null ? infinite.text() : date.toString());
         } else {
             out.digits(date.getYear(), 4)
                     .put('-')

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.millrace.base.Json;
+import io.millrace.data.InfiniteTime;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -335,6 +336,9 @@ public record ValueType(Kind kind, int precision, int scale) {
 
     private void writeTimestamp(LocalDateTime time, JsonOutput out) {
         IsoTimes.write(time.toLocalDate(), out);
+        if (InfiniteTime.ofDays(time.toLocalDate().toEpochDay()) != null) {
+            return; // it has no time
+        }
         IsoTimes.write(time.toLocalTime(), out.put('T'));
         if (kind == Kind.TIMESTAMP_LTZ) {
             out.put('Z');

@@ -7,6 +7,8 @@ import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.postgres.EnumLabels;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.postgres.TypeKernels;
+import io.millrace.plan.postgres.collation.CollatedType;
+import io.millrace.plan.postgres.collation.Collation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -21,30 +23,57 @@ import java.util.stream.Collectors;
  * What readers need to know about {@linkplain TextType PostgreSQL's types}, which a table stores as text.
  *
  * @param labels gives those of an enum, if they are known
+ * @param collations gives that of a collated type, if it is known; for no type, the default
  */
-public record ColumnTypes(ClientTypes clients, Function<TextType, Optional<List<String>>> labels) {
+public record ColumnTypes(
+        ClientTypes clients,
+        Function<TextType, Optional<List<String>>> labels,
+        Function<Optional<TextType>, Optional<Collation>> collations) {
     public static final ColumnTypes DEFAULT = new ColumnTypes(ClientTypes.TEXT, type -> Optional.empty());
+
+    private static final Set<TextType.Family> STRINGS =
+            Set.of(TextType.Family.COLLATED, TextType.Family.CITEXT, TextType.Family.BPCHAR);
+
+    /** For a project without collations. */
+    public ColumnTypes(ClientTypes clients, Function<TextType, Optional<List<String>>> labels) {
+        this(clients, labels, type -> type.isEmpty() ? Optional.of(Collation.CODE_POINT) : Optional.empty());
+    }
 
     /** Gives the values of a column as texts that have their order; empty if they have it themselves. */
     Optional<UnaryOperator<String>> sortKeys(TableColumn column) {
-        return column.textType().filter(TextType::hasSortKey).map(type -> {
-            String code = type.family() != TextType.Family.ENUM
-                    ? type.code()
-                    : EnumLabels.code(labels.apply(type)
-                            .orElseThrow(() -> new QueryException(
-                                    "The order of the enum in column '" + column.name()
-                                            + "' is not known to this process.",
-                                    "Ask the 'millrace up' that runs the project, or give order= another column.")));
-            return text -> {
-                try {
-                    return TypeKernels.sortKey(text, code);
-                } catch (IllegalArgumentException | ArithmeticException e) {
-                    throw new QueryException(
-                            "Column '" + column.name() + "' cannot be compared: " + e.getMessage() + ".",
-                            "Use a value of its type.");
-                }
-            };
+        return orderCode(column).map(code -> text -> {
+            try {
+                return TypeKernels.sortKey(text, code);
+            } catch (IllegalArgumentException | ArithmeticException e) {
+                throw new QueryException(
+                        "Column '" + column.name() + "' cannot be compared: " + e.getMessage() + ".",
+                        "Use a value of its type.");
+            }
         });
+    }
+
+    /** The name of a column's type for {@link TypeKernels#sortKey}; empty if it needs no key. */
+    private Optional<String> orderCode(TableColumn column) {
+        Optional<TextType> own = column.textType();
+        if (own.map(type -> STRINGS.contains(type.family())).orElseGet(column::isString)) {
+            Optional<TextType> collated = own.filter(type -> type.family() == TextType.Family.COLLATED);
+            Collation collation = collations.apply(collated).orElseThrow(() -> unknownOrder("collation", column));
+            if (!collation.isCodePointOrder()) {
+                return Optional.of(CollatedType.code(own.map(TextType::code).orElse("text"), collation));
+            } else if (collated.isPresent()) {
+                return Optional.empty();
+            }
+        }
+        return own.filter(TextType::hasSortKey)
+                .map(type -> type.family() != TextType.Family.ENUM
+                        ? type.code()
+                        : EnumLabels.code(labels.apply(type).orElseThrow(() -> unknownOrder("enum", column))));
+    }
+
+    private static QueryException unknownOrder(String what, TableColumn column) {
+        return new QueryException(
+                "The order of the " + what + " in column '" + column.name() + "' is not known to this process.",
+                "Ask the 'millrace up' that runs the project, or give order= another column.");
     }
 
     /** A column with PostgreSQL's name for its type, if clients get it as that type. */

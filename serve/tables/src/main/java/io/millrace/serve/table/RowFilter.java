@@ -109,7 +109,7 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
         Restriction all = Restriction.ALL;
         for (RowFilter filter : filters) {
             Attribute stored = layout.column(layout.names().indexOf(filter.column.name()));
-            Domain domain = filter.domain(stored.type());
+            Domain domain = filter.domain(stored.type(), types);
             if (domain != null) {
                 all = all.and(Restriction.of(stored, domain));
             } else {
@@ -121,7 +121,7 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
     }
 
     /** Exactly the cells that pass; null if they are not ranges in the stored order. */
-    private @Nullable Domain domain(ValueType type) {
+    private @Nullable Domain domain(ValueType type, ColumnTypes types) {
         return switch (comparison) {
             case NULL -> value.equals("true") ? Domain.only(type, null) : Domain.notNull(type);
             case NE, CONTAINS -> null;
@@ -137,8 +137,9 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
             }
             case GT, GTE, LT, LTE -> {
                 Object cell = column.textType()
-                                .filter(own -> own.family() != TextType.Family.UUID)
-                                .isPresent()
+                                        .filter(own -> own.family() != TextType.Family.UUID)
+                                        .isPresent()
+                                || types.sortKeys(column).isPresent()
                         ? null
                         : cell(type);
                 yield cell == null
@@ -165,12 +166,20 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
         Object other = cell(type);
         TextType own = column.textType().orElse(null);
         if (own != null && (other == null || (comparison != Comparison.EQ && comparison != Comparison.NE))) {
-            UnaryOperator<String> key = types.sortKeys(column).orElse(own::canonicalIfValid);
-            String wanted = key.apply(value);
-            return cell -> cell != null && accepts(key.apply(type.text(cell)).compareTo(wanted));
+            return byKeys(types.sortKeys(column).orElse(own::canonicalIfValid), type);
+        }
+        if (comparison != Comparison.EQ
+                && comparison != Comparison.NE
+                && types.sortKeys(column).isPresent()) {
+            return byKeys(types.sortKeys(column).get(), type);
         }
         ToIntFunction<Object> order = other == null ? order(type) : cell -> type.compare(cell, other);
         return cell -> cell != null && accepts(order.applyAsInt(cell));
+    }
+
+    private CellTest byKeys(UnaryOperator<String> key, ValueType type) {
+        String wanted = key.apply(value);
+        return cell -> cell != null && accepts(key.apply(type.text(cell)).compareTo(wanted));
     }
 
     /** Compares a cell with the value, which may be more precise than the column. */

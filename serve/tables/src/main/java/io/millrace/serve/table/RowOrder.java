@@ -4,8 +4,15 @@ import io.millrace.data.NearestName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One term of an order: {@code column} ascending or {@code -column} descending; nulls come last in both. */
-public record RowOrder(TableColumn column, boolean descending) {
+/**
+ * One term of an order: {@code column} ascending or {@code -column} descending; nulls come last in both.
+ *
+ * @param isChosen false if a key is only sorted because pages need some order. Plain text then ignores the default collation, so that the key's index serves
+ */
+public record RowOrder(TableColumn column, boolean descending, boolean isChosen) {
+    public RowOrder(TableColumn column, boolean descending) {
+        this(column, descending, true);
+    }
 
     static RowOrder parse(String term, List<TableColumn> columns) {
         RowOrder found = find(term, columns);

@@ -40,6 +40,11 @@ public record TableColumn(String name, String type) {
         };
     }
 
+    /** Whether it is stored as a string, and not as a nested value or as bytes. */
+    public boolean isString() {
+        return type.startsWith("STRING") || type.startsWith("VARCHAR") || type.startsWith("CHAR");
+    }
+
     /** Empty unless it has one of PostgreSQL's types that are stored as text. */
     public Optional<TextType> textType() {
         return TextType.parse(type);

@@ -38,6 +38,11 @@ public final class TableIndexes {
 
         /** Empty if the term does not fit the table. */
         Optional<Attribute> compile(TableDescriptor table, ServedIndex.Term term);
+
+        /** The sort key of a term that is searched by its text, but ordered by a collation; empty for any other term. */
+        default Optional<Attribute> collated(TableDescriptor table, ServedIndex.Term term) {
+            return Optional.empty();
+        }
     }
 
     private record Resolved(List<ServedIndex> definitions, List<Index> secondary, List<Index> all) {}
@@ -64,6 +69,7 @@ public final class TableIndexes {
             if (terms.size() == index.terms().size()) {
                 definitions.add(index);
                 secondary.add(new Index(index.name(), terms));
+                secondary.addAll(collated(index, terms, compiler));
             }
         }
         if (!definitions.containsAll(resolved.definitions)) {
@@ -74,6 +80,20 @@ public final class TableIndexes {
             all.add(codec.keyIndex());
         }
         resolved = new Resolved(List.copyOf(definitions), List.copyOf(secondary), List.copyOf(all));
+    }
+
+    /** A read finds the first terms of an index by equality, and orders by the others. So each term with a collation begins a variant that has sort keys from there on. */
+    private List<Index> collated(ServedIndex index, List<SortKey> plain, Compiler compiler) {
+        List<Index> variants = new ArrayList<>();
+        List<SortKey> terms = new ArrayList<>(plain);
+        for (int i = terms.size() - 1; i >= 0; i--) {
+            Optional<Attribute> key = compiler.collated(table, index.terms().get(i));
+            if (key.isPresent()) {
+                terms.set(i, new SortKey(key.get(), terms.get(i).descending()));
+                variants.add(new Index(index.name(), List.copyOf(terms)));
+            }
+        }
+        return variants;
     }
 
     /** Those that statements have declared, and not its option. */

@@ -74,14 +74,16 @@ public record TableQuery(
     /** The same in terms of the table's stored columns. */
     Selection selection(RowLayout layout, ColumnTypes types) {
         List<SortKey> order = orders.stream()
-                .map(term -> new SortKey(sortedBy(term.column(), layout, types), term.descending(), false))
+                .map(term -> new SortKey(sortedBy(term, layout, types), term.descending(), false))
                 .toList();
         return new Selection(RowFilter.allOf(filters, layout, types), order, limit);
     }
 
-    private static Attribute sortedBy(TableColumn column, RowLayout layout, ColumnTypes types) {
+    private static Attribute sortedBy(RowOrder term, RowLayout layout, ColumnTypes types) {
+        TableColumn column = term.column();
         Attribute stored = layout.column(layout.names().indexOf(column.name()));
         return types.sortKeys(column)
+                .filter(keys -> term.isChosen())
                 .map(collation -> Attribute.computed("collated " + stored, stored.type(), row -> {
                     Object cell = row.cell(stored.column());
                     return cell == null
@@ -160,7 +162,8 @@ public record TableQuery(
         }
         for (TableColumn column : key) {
             if (column.kind() != TableColumn.Kind.TIME) {
-                orders.add(new RowOrder(column, false));
+                orders.add(new RowOrder(
+                        column, false, !column.isString() || column.textType().isPresent()));
             }
         }
         return orders;

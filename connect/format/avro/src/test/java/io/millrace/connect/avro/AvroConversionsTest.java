@@ -93,7 +93,7 @@ class AvroConversionsTest {
 
     @ParameterizedTest(name = "{0} {1} as {2}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            ZonedTimestamp       | "infinity"                       | TIMESTAMP_LTZ(3) | 'it' is not a valid timestamp with time zone: 'infinity'
+            ZonedTimestamp       | "tomorrow"                       | TIMESTAMP_LTZ(3) | 'it' is not a valid timestamp with time zone: 'tomorrow'
             "string"             | "2024-05-01 10:00:00"            | TIMESTAMP_LTZ(3) | an offset such as Z or +02:00 is missing
             VariableScaleDecimal | {"scale": -9, "value": "\\u0007"} | DECIMAL(10, 2)   | 'it' is not a valid DECIMAL(10, 2): '7000000000'
             VariableScaleDecimal | {"scale": -2000000000, "value": "\\u0007"} | DECIMAL(10, 2) | '7E+2000000000'

@@ -169,8 +169,7 @@ final class AlterParser {
                 column.isNotNull = false;
             };
         } else if (in.accept("type") || in.accept("set", "data", "type")) {
-            Clause type = parts.type();
-            var unused = parts.collation();
+            Clause type = parts.collatedType(parts.type());
             Clause using = in.accept("using") ? parts.expression() : Clause.NONE;
             return (table, column) -> {
                 column.type = type;

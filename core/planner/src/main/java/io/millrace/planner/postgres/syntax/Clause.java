@@ -81,7 +81,23 @@ public record Clause(List<Token> tokens) {
     }
 
     public TypeName type() {
-        return TypeName.parse(new Tokens(tokens));
+        Tokens in = new Tokens(tokens);
+        return TypeName.parse(in).collated(in);
+    }
+
+    /** A type or an expression without the {@code COLLATE} at its end. */
+    public Clause withoutCollation() {
+        int start = IntStream.range(0, tokens.size())
+                .filter(i -> tokens.get(i).is("collate"))
+                .max()
+                .orElse(-1);
+        return start < 0 || tokens.get(tokens.size() - 1).is(")") ? this : new Clause(tokens.subList(0, start));
+    }
+
+    /** The name in the {@code COLLATE} at its end; empty if there is none. */
+    public String collation() {
+        int start = withoutCollation().tokens.size();
+        return start == tokens.size() ? "" : TypeName.collation(new Tokens(tokens.subList(start + 1, tokens.size())));
     }
 
     /** The columns that an expression reads. */

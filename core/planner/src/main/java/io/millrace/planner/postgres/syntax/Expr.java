@@ -31,7 +31,7 @@ public sealed interface Expr {
 
     /**
      * @param symbol an operator, or one of {@code and}, {@code or}, {@code not}, {@code in}, {@code is null}, {@code is not null}, {@code is true},
-     *     {@code is false}, {@code is distinct from}, {@code array}, {@code row}, {@code []} and {@code [:]}
+     *     {@code is false}, {@code is distinct from}, {@code array}, {@code row}, {@code []}, {@code [:]}, and {@code collate} with the name as a string
      */
     record Operator(Span at, String symbol, List<Expr> children) implements Expr {}
 

@@ -134,10 +134,9 @@ final class ExpressionParser {
     private Expr collated(Expr value) {
         in.expect("collate");
         Span name = in.peek().at();
-        if (!Set.of("C", "C.utf8", "POSIX", "ucs_basic").contains(in.label())) {
-            throw name.unsupported("This collation", "Text is ordered by code point, as with COLLATE \"C\".");
-        }
-        return value;
+        String collation = TypeName.collation(in);
+        return new Expr.Operator(
+                in.since(value.at()), "collate", List.of(value, new Expr.Literal(in.since(name), collation, true)));
     }
 
     private Expr test(Expr value) {

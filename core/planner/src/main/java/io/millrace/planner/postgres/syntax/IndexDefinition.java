@@ -22,7 +22,8 @@ public record IndexDefinition(Span at, String name, String table, List<Key> keys
         }
 
         private String label() {
-            return column().orElse(value.expression() instanceof Expr.Call call ? call.name() : "expr");
+            Key plain = new Key(value.withoutCollation(), isDescending);
+            return plain.column().orElse(plain.value.expression() instanceof Expr.Call call ? call.name() : "expr");
         }
     }
 

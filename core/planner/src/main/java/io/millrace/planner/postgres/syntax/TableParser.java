@@ -179,7 +179,11 @@ final class TableParser {
                 column.isNotNull = true;
             } else if (in.accept("storage") || in.accept("compression")) {
                 var unused = in.label();
-            } else if (!in.accept("null") && !collation()) {
+            } else if (in.is("collate")
+                    && !column.type.isEmpty()
+                    && column.type.collation().isEmpty()) {
+                column.type = collatedType(column.type);
+            } else if (!in.accept("null")) {
                 throw in.unexpected("',' or ')'");
             }
         }
@@ -246,20 +250,38 @@ final class TableParser {
         return in.is("(") ? in.inParentheses(() -> SequenceOptions.parse(in)) : SequenceOptions.NONE;
     }
 
-    /** Reads {@code COLLATE} if it is next. */
-    boolean collation() {
+    /** A type or a key, with the {@code COLLATE} that is next, if one is. */
+    Clause collated(Clause before) {
         Span at = in.peek().at();
-        if (!in.accept("collate")) {
-            return false;
-        }
-        List<String> path = in.path();
-        if (!BYTE_ORDERS.contains(path.get(path.size() - 1))) {
+        Clause all = before.then(Clause.read(in, () -> {
+            if (in.accept("collate")) {
+                var unused = TypeName.collation(in);
+            }
+        }));
+        String name = all.collation();
+        if (!all.equals(before) && !BYTE_ORDERS.contains(name)) {
             notices.add(new Notice(
                     at,
-                    "The collation " + String.join(".", path) + " is not applied",
-                    "Text is compared by code points, as in the collation \"C\"."));
+                    "The collation " + name + " is not applied",
+                    "Text is compared by code points. To apply collations, add: CREATE COLLATION \"default\" FROM \"C.utf8\".",
+                    name));
         }
-        return true;
+        return all;
+    }
+
+    /** The same for the type of a column. */
+    Clause collatedType(Clause type) {
+        TypeName name = type.type();
+        String scalar = (name.name().equals("array") ? name.parts().get(0) : name).name();
+        if (!in.is("collate") || (!scalar.equals("bpchar") && !scalar.endsWith("citext"))) {
+            return collated(type);
+        }
+        notices.add(new Notice(
+                in.take().at(),
+                "The collation " + TypeName.collation(in) + " is not applied",
+                "Values of the types char(n) and citext have the default collation. Declare the column as text.",
+                ""));
+        return type;
     }
 
     boolean isAtConstraint() {
@@ -325,8 +347,7 @@ final class TableParser {
     List<IndexDefinition.Key> orderedKeys() {
         in.refuse("using", "USING INDEX", "List the columns.");
         return in.inParentheses(() -> in.list(() -> {
-            Clause key = before("collate");
-            var unused = collation();
+            Clause key = collated(before("collate"));
             return new IndexDefinition.Key(
                     key,
                     Clause.read(in, () -> skipUntil(",", ")")).tokens().stream().anyMatch(token -> token.is("desc")));

@@ -1,9 +1,10 @@
 package io.millrace.planner.postgres.syntax;
 
+import io.millrace.plan.postgres.collation.Collation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A statement that defines a type. */
+/** A statement that defines a type. A collation counts as one, since it is a part of the type {@code text}. */
 public sealed interface TypeDefinition {
     Span at();
 
@@ -23,6 +24,11 @@ public sealed interface TypeDefinition {
 
     /** A shell, composite or range type, whose values are carried as text. */
     record Opaque(Span at, String name) implements TypeDefinition {}
+
+    record NewCollation(Span at, String name, Collation collation) implements TypeDefinition {}
+
+    /** {@code CREATE COLLATION … FROM}. */
+    record CopiedCollation(Span at, String name, String original) implements TypeDefinition {}
 
     /** {@code ALTER TYPE … ADD VALUE}. Without a neighbor, the label becomes the last one. */
     record AddedLabel(

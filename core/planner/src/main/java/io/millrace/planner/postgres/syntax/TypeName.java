@@ -8,8 +8,32 @@ import java.util.List;
  *
  * @param name PostgreSQL's internal name for the types that have several, such as {@code int4}; {@code array} for an array
  * @param parts the element of an array, the key and value of a map, or the fields of a struct
+ * @param collation that of a column or a domain; empty if none is written
  */
-public record TypeName(Span at, String name, List<Integer> modifiers, List<TypeName> parts, List<String> fieldNames) {
+public record TypeName(
+        Span at,
+        String name,
+        List<Integer> modifiers,
+        List<TypeName> parts,
+        List<String> fieldNames,
+        String collation) {
+    public TypeName(Span at, String name, List<Integer> modifiers, List<TypeName> parts, List<String> fieldNames) {
+        this(at, name, modifiers, parts, fieldNames, "");
+    }
+
+    /** With the collation that is written next, if one is. */
+    TypeName collated(Tokens in) {
+        return in.accept("collate")
+                ? new TypeName(in.since(at), name, modifiers, parts, fieldNames, collation(in))
+                : this;
+    }
+
+    /** The name after {@code COLLATE}. */
+    static String collation(Tokens in) {
+        var unused = in.accept("pg_catalog", ".");
+        return in.accept("default") ? "default" : qualified(in.path());
+    }
+
     /** @throws Refusal unless the text is exactly one type */
     public static TypeName parse(String text) {
         Tokens in = new Tokens(Lexer.statement(text, 0));

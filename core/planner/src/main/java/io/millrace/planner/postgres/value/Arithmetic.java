@@ -18,6 +18,9 @@ public final class Arithmetic {
         Value second = operands.get(1);
         String name = NAMES.get(symbol);
         if (first.kind() == Kind.NUMERIC) {
+            if (symbol.equals("/")) {
+                casts.differences().divided(first);
+            }
             return numeric(symbol, first, second);
         }
         Type type = Type.of(first.kind());

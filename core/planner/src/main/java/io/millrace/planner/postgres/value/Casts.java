@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 
@@ -29,12 +30,15 @@ public final class Casts {
 
     private final UserTypes types;
     private final Consumer<PlanCorrection> corrections;
+    private final Collations collations;
+    private final Differences differences = new Differences();
     private final Map<Integer, Type> parameterTypes = new HashMap<>();
 
     /** @param corrections is told where earlier planners made a plan that can give other rows */
     public Casts(ZoneId zone, UserTypes types, Consumer<PlanCorrection> corrections) {
         this.corrections = corrections;
         this.types = types;
+        this.collations = new Collations(this, types.collations());
         this.isZoneFixed = zone.getRules().isFixedOffset();
         int minutes = zone.getRules().getOffset(Instant.EPOCH).getTotalSeconds() / 60;
         // Kernels read an offset as POSIX does, with the opposite sign.
@@ -62,6 +66,14 @@ public final class Casts {
 
     UserTypes types() {
         return types;
+    }
+
+    public Collations collations() {
+        return collations;
+    }
+
+    public Differences differences() {
+        return differences;
     }
 
     public Type type(TypeName name) {
@@ -123,7 +135,7 @@ public final class Casts {
         }
         if (to == Kind.BPCHAR && !type.equals(value.type())) {
             return padded(to(value, type), type, false);
-        } else if (to == Kind.TEXT && !type.equals(Type.TEXT) && !type.equals(value.type())) {
+        } else if (to == Kind.TEXT && !type.equals(Type.TEXT) && !type.isCollated() && !type.equals(value.type())) {
             return kernel(
                             "fitted",
                             Type.TEXT,
@@ -139,7 +151,12 @@ public final class Casts {
         TypeName base = types.withoutDomains(name);
         TypeName scalar =
                 type.kind() == Kind.ARRAY ? types.withoutDomains(base.parts().get(0)) : base;
-        return scalar.modifiers().isEmpty() && !scalar.name().equals("money") ? to(value, type) : exactly(value, type);
+        if (type.scalar().isCollated()) { // a domain
+            return exactly(value, type);
+        }
+        return Collations.derived(
+                scalar.modifiers().isEmpty() && !scalar.name().equals("money") ? to(value, type) : exactly(value, type),
+                List.of(value));
     }
 
     public Value to(Value value, Kind kind) {
@@ -205,6 +222,9 @@ public final class Casts {
         noteParameter(given, type);
         if (given.type().equals(type) || given.isNull()) {
             return given.isNull() ? Literals.of(null, type) : given;
+        } else if (type.scalar().isCollated()) {
+            return Collations.retyped(
+                    to(given, type.kind() == Kind.ARRAY ? Type.TEXT.array() : Type.TEXT), type.scalar());
         } else if (given.kind() == Kind.ARRAY && type.kind() == Kind.ARRAY) {
             return given.origin() == Value.Origin.ELEMENTS
                     ? array(given.parts().stream()
@@ -251,7 +271,7 @@ public final class Casts {
             return kernel("arrayValue", type, array);
         }
         if (from.kind() == Kind.BPCHAR && to.equals(Type.TEXT)) {
-            return sortKey(array);
+            return kernel("sortKeys", type, array, code(from)); // without the padding
         }
         boolean keepsText = to.equals(Type.TEXT)
                 ? from.kind() != Kind.BOOL && from.kind() != Kind.INET
@@ -312,6 +332,7 @@ public final class Casts {
     /** The text that psql shows. */
     Value printed(Value given) {
         Value value = resolved(given);
+        differences.printed(value);
         boolean isSameInFlink = value.kind().isInteger()
                 || (value.type().logical().is(LogicalTypeFamily.CHARACTER_STRING) && value.kind() != Kind.JSONB);
         if (isSameInFlink && !value.isConstant()) {
@@ -359,6 +380,9 @@ public final class Casts {
         if (from == Kind.TIMESTAMPTZ && (to.isDateOrTimestamp() || to == Kind.TIME)) {
             return to(inZone(value, zone), to);
         } else if (from == Kind.TIMESTAMP && (to == Kind.DATE || to == Kind.TIME)) {
+            if (to == Kind.TIME && value.type().precision() > type.precision() && !value.isConstant()) {
+                differences.note(Difference.TIME_PRECISION);
+            }
             return kernel(to == Kind.DATE ? "timestampDate" : "timestampTime", Type.of(to), value);
         } else if (from == Kind.TIMESTAMP && to == Kind.TIMESTAMPTZ) {
             return inZone(value, zone);
@@ -399,8 +423,12 @@ public final class Casts {
     /** The values in the one type that PostgreSQL chooses for the branches of a CASE or a UNION. */
     public List<Value> unified(List<Value> values) {
         List<Value> converted = ofOneKind(values);
-        Type type = converted.stream().map(Value::type).reduce(Casts::wider).orElseThrow();
-        return converted.stream().map(value -> exactly(value, type)).toList();
+        Type type = Collations.common(
+                converted.stream().map(Value::type).reduce(Casts::wider).orElseThrow(), values);
+        List<Value> results =
+                converted.stream().map(value -> exactly(value, type)).toList();
+        IntStream.range(0, values.size()).forEach(i -> differences.unified(values.get(i), results.get(i)));
+        return results;
     }
 
     /** As {@link #unified}, but each keeps its precision. */
@@ -445,34 +473,46 @@ public final class Casts {
                     "Ordering by a value of type " + value.type(),
                     value.kind().isJson() ? "Extract it as text with ->>, and cast that." : null);
         }
-        return value.kind() == Kind.INTERVAL ? TimeOperators.length(value) : sortKey(value);
+        return value.kind() == Kind.INTERVAL
+                ? TimeOperators.length(value)
+                : collations.keys(List.of(value), true).apply(value);
     }
 
-    /** A value, or the elements of an array, as texts with their order if they {@linkplain Kind#hasSortKey need that}. */
+    /** Whether the values of a type have another order than their stored texts. */
+    public boolean hasSortKey(Type type) {
+        return type.kind().hasSortKey() || collations.isLinguistic(type);
+    }
+
+    /** A value, or the elements of an array, as texts with their order if they {@linkplain Kind#hasSortKey need that}. It ignores collations. */
     public Value sortKey(Value value) {
         boolean isArray = value.kind() == Kind.ARRAY;
         Type scalar = isArray ? value.type().element() : value.type();
+        Type key = collations.keyType();
         return scalar.kind().hasSortKey()
-                ? kernel(isArray ? "sortKeys" : "sortKey", isArray ? Type.TEXT.array() : Type.TEXT, value, code(scalar))
+                ? kernel(isArray ? "sortKeys" : "sortKey", isArray ? key.array() : key, value, code(scalar))
                 : value;
     }
 
     /** Applies a function that picks one of several values by their order, such as {@code min}. */
     public Value picked(List<Value> values, Function<List<Value>, Value> pick) {
         Type type = values.get(0).type();
-        return type.kind().hasSortKey()
+        return hasSortKey(type)
                 ? kernel(
                         "withoutSortKey",
                         type,
                         pick.apply(values.stream()
-                                .map(value -> kernel("withSortKey", Type.TEXT, value, code(type)))
+                                .map(value ->
+                                        kernel("withSortKey", collations.keyType(), value, collations.orderCode(type)))
                                 .toList()))
                 : pick.apply(values);
     }
 
     /** A key that is the same exactly for equal values. Unlike {@link #groupable}, it is not meant to be shown. */
     public Value identity(Value value) {
-        return value.kind().hasSortKey() && value.type().hasSpellings() ? sortable(value) : groupable(value);
+        if (!value.kind().hasSortKey() || !value.type().hasSpellings()) {
+            return groupable(value);
+        }
+        return value.kind().isString() ? sortKey(value) : sortable(value);
     }
 
     /** The one value of its type that stands for all that equal this one. */
@@ -491,6 +531,10 @@ public final class Casts {
         if (value.kind().isFloat()) { // -0 plus 0 is 0
             return BuiltIns.strict("+", scalar, value, to(Literals.integer(0), scalar));
         }
-        return kernel(value.kind() == Kind.ARRAY ? "normalValues" : "normalValue", value.type(), value, code(scalar));
+        return kernel(
+                value.kind() == Kind.ARRAY ? "normalValues" : "normalValue",
+                value.type(),
+                value,
+                collations.equalityCode(scalar));
     }
 }

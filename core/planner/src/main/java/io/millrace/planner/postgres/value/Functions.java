@@ -58,9 +58,6 @@ public final class Functions {
             """;
 
     private static final String TEXT = """
-            upper(text) text
-            lower(text) text
-            initcap(text) text
             substring(text, int4) text = substringFrom
             substring(text, int4, int4) text
             substring(text, text) text = regexpSubstring(?0, $1)
@@ -120,6 +117,8 @@ public final class Functions {
     private static final String TIME = """
             -(interval) interval = intervalNegate
             age(timestamp, timestamp) interval
+            isfinite(timestamp) bool = timestampIsFinite
+            isfinite(timestamptz) bool = timestampIsFinite
             make_date(int4, int4, int4) date
             make_timestamp(int4, int4, int4, int4, int4, float8) timestamp
             make_interval(int4, int4, int4, int4, int4, int4, float8) interval
@@ -280,6 +279,9 @@ public final class Functions {
     }
 
     private static void addText() {
+        for (String name : List.of("upper", "lower", "initcap")) {
+            add(name + "(text)", (casts, a) -> casts.collations().withCase(name, a.get(0), a));
+        }
         add("length(text)", (casts, a) -> BuiltIns.strict("CHAR_LENGTH", Type.INT4, a.get(0)));
         add("char_length(text)", (casts, a) -> call(casts, "length", a));
         add("octet_length(text)", (casts, a) -> kernel("byteCount", Type.INT4, utf8(a.get(0))));
@@ -335,6 +337,10 @@ public final class Functions {
         add(
                 "dateadd(text, int4, date)",
                 (casts, a) -> call(casts, "dateadd", List.of(a.get(0), a.get(1), casts.to(a.get(2), Kind.TIMESTAMP))));
+        add("isfinite(date)", (casts, a) -> call(casts, "isfinite", List.of(casts.to(a.get(0), Kind.TIMESTAMP))));
+        add(
+                "isfinite(interval)",
+                (casts, a) -> BuiltIns.onlyIf(BuiltIns.test("IS NOT NULL", a.get(0)), Literals.bool(true)));
         add("date_trunc(text, interval)", (casts, a) -> TimeOperators.truncated(a.get(0), a.get(1), casts.zone()));
         for (String type : List.of("timestamptz", "timestamp")) {
             add(
@@ -407,8 +413,9 @@ public final class Functions {
         return !overloads(name).isEmpty();
     }
 
-    /** Refuses a call that would mean something else for {@code citext} than for text. */
+    /** Refuses a call that would mean something else for {@code citext} or a nondeterministic collation than for text. */
     public static void requireCaseSensitive(String name, List<Value> arguments) {
+        Collations.requireSearchable(name, arguments);
         if (OTHER_FOR_CITEXT.contains(name)
                 && arguments.stream().limit(2).anyMatch(each -> each.kind() == Kind.CITEXT)
                 && arguments.stream().limit(2).noneMatch(each -> each.kind() == Kind.TEXT)
@@ -422,6 +429,7 @@ public final class Functions {
 
     public static Value call(Casts casts, String name, List<Value> arguments) {
         requireCaseSensitive(name, arguments);
+        casts.differences().called(name, arguments);
         if (name.equals("split_part")
                 && arguments.size() == 3
                 && arguments.get(0).kind() == Kind.CITEXT

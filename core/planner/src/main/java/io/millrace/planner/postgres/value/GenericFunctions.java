@@ -72,10 +72,12 @@ public final class GenericFunctions {
         add("array_append", 2, 2, a -> operators.arrayConcat(a.get(0), single(a.get(1), a.get(0))));
         add("array_prepend", 2, 2, a -> operators.arrayConcat(single(a.get(0), a.get(1)), a.get(1)));
         add("array_remove", 2, 2, a -> {
-            Type element = Operators.array(casts.ofOneKind(List.of(a.get(0), single(a.get(1), a.get(0))))
-                            .get(0))
-                    .type()
-                    .element();
+            Type element = Collations.common(
+                    Operators.array(casts.ofOneKind(List.of(a.get(0), single(a.get(1), a.get(0))))
+                                    .get(0))
+                            .type()
+                            .element(),
+                    a);
             if (element.kind().hasSortKey() || element.hasSpellings()) {
                 Value array = casts.to(a.get(0), element.array());
                 Value removed = a.get(1).isNull() ? Literals.of(null, element) : casts.assigned(a.get(1), element);
@@ -83,17 +85,23 @@ public final class GenericFunctions {
                     return kernel("arrayRemove", element.array(), array, removed);
                 }
                 casts.note(PlanCorrection.EQUAL_VALUES);
-                return kernel("withoutValue", element.array(), array, removed, casts.code(element));
+                return kernel(
+                        "withoutValue",
+                        element.array(),
+                        array,
+                        removed,
+                        casts.collations().equalityCode(element));
             }
-            List<Value> both = operators.elementAndArray(a.get(1), a.get(0));
+            List<Value> both = operators.elementAndArray(a.get(1), a.get(0), false);
             return kernel("arrayRemove", both.get(1).type(), both.get(1), both.get(0));
         });
         add("array_position", 2, 2, a -> {
-            List<Value> both = operators.elementAndArray(a.get(1), a.get(0));
+            List<Value> both = operators.elementAndArray(a.get(1), a.get(0), false);
             return kernel("arrayPosition", Type.INT4, both.get(1), both.get(0));
         });
         add("array_to_string", 2, 3, a -> {
             Type element = Operators.array(a.get(0)).type().element();
+            casts.differences().printed(a.get(0));
             Value forNull = a.size() > 2 ? text(a.get(2)) : Literals.of(null, Type.TEXT);
             return kernel(
                     "arrayToString",
@@ -230,7 +238,7 @@ public final class GenericFunctions {
     private Value extreme(String function, List<Value> arguments) {
         List<Value> values = casts.unified(arguments);
         Type type = values.get(0).type();
-        if (type.kind().hasSortKey()) {
+        if (casts.hasSortKey(type)) {
             return casts.picked(values, keys -> extreme(function, keys));
         } else if (!Operators.isPlain(type.kind()) || type.kind() == Kind.BYTEA) {
             throw Invalid.unsupported(function + " of " + type, "Use CASE.");

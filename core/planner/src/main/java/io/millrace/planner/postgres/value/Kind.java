@@ -86,7 +86,7 @@ public enum Kind {
         return isBetween(ENUM, OPAQUE);
     }
 
-    boolean isString() {
+    public boolean isString() {
         return this == TEXT || this == CITEXT || this == BPCHAR;
     }
 

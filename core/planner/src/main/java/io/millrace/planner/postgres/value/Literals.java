@@ -1,7 +1,9 @@
 package io.millrace.planner.postgres.value;
 
 import static io.millrace.optimizer.logical.Scalars.nullOf;
+import static java.util.Objects.requireNonNull;
 
+import io.millrace.data.InfiniteTime;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.Kernel;
@@ -87,7 +89,7 @@ public final class Literals {
                 List.of());
     }
 
-    /** A plan has no literals for arrays, NaN, infinity and negative zero. */
+    /** A plan has no literals for arrays, NaN, infinite values and negative zero. */
     private static Expression expression(Object value, Type type) {
         if (value instanceof List<?> elements) {
             return elements.isEmpty()
@@ -108,12 +110,24 @@ public final class Literals {
                 && value instanceof Number number
                 && (!Double.isFinite(number.doubleValue()) || Double.compare(number.doubleValue(), -0.0) == 0)) {
             return Value.call(Kernel.of("textToFloat", type.flink()), text(String.valueOf(value)), bool(false));
+        } else if (type.kind().isDateOrTimestamp() && infinite(value) != null) {
+            return Value.call(
+                    Kernel.of("parseValue", type.flink()),
+                    text(requireNonNull(infinite(value)).text()),
+                    text(type.code()),
+                    text(""));
         } else if (type.flink().isAnyOf(LogicalTypeRoot.TINYINT, LogicalTypeRoot.CHAR, LogicalTypeRoot.BINARY)
                 || (type.kind() == Kind.TIME && type.precision() < 3)) {
             return of(value, Type.of(type.kind())).castTo(type).expression();
         }
         return new Literal(
                 KernelValues.toInternal(value, type.flink()), type.flink().copy(false));
+    }
+
+    private static @Nullable InfiniteTime infinite(Object dateOrTimestamp) {
+        return dateOrTimestamp instanceof Integer days
+                ? InfiniteTime.ofDays(days)
+                : InfiniteTime.ofMicros((Long) dateOrTimestamp);
     }
 
     /** Text that an operator reads while it is set up, such as a pattern. It is not empty. */

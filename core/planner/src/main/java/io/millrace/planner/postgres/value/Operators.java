@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,15 @@ public final class Operators {
     }
 
     public Value apply(String symbol, List<Value> operands) {
+        return symbol.equals("collate")
+                ? casts.collations()
+                        .explicit(
+                                operands.get(0), String.valueOf(operands.get(1).value()))
+                : Collations.derived(result(symbol, operands), operands);
+    }
+
+    private Value result(String symbol, List<Value> operands) {
+        Collations.requireSearchable(symbol.contains("~~") ? "LIKE" : symbol, operands);
         Value left = operands.get(0);
         Value right = operands.get(operands.size() - 1);
         return switch (symbol) {
@@ -116,7 +126,8 @@ public final class Operators {
         } else if (hasArray
                 && left.kind() != Kind.JSONB
                 && Set.of("@>", "<@", "&&").contains(symbol)) {
-            List<Value> arrays = comparableArrays(symbol.equals("<@") ? List.of(right, left) : List.of(left, right));
+            List<Value> arrays =
+                    comparableArrays(symbol.equals("<@") ? List.of(right, left) : List.of(left, right), false);
             return kernel(
                     symbol.equals("&&") ? "arraysOverlap" : "arrayContains", Type.BOOL, arrays.get(0), arrays.get(1));
         }
@@ -127,24 +138,27 @@ public final class Operators {
         List<Value> operands = comparable(left, right);
         Value first = operands.get(0);
         Value second = operands.get(1);
+        List<Value> written = List.of(left, right);
         if (first.isNull() || second.isNull()) {
             return Literals.of(null, Type.BOOL);
+        } else if (first.kind().isString() && casts.collations().needsKeys(written, isOrder(symbol))) {
+            return BuiltIns.strict(
+                    symbol, Type.BOOL, map(operands, casts.collations().keys(written, isOrder(symbol))));
         } else if (first.kind() == Kind.INTERVAL) {
             return TimeOperators.compare(casts, symbol, first, second);
         } else if (first.kind().isFloat()) {
             return BuiltIns.strict(symbol, Type.BOOL, floatOperands(symbol, operands));
         } else if (first.kind().hasSortKey()) {
-            boolean isEquality = symbol.equals("=") || symbol.equals("<>");
             return BuiltIns.strict(
                     symbol,
                     Type.BOOL,
-                    isEquality
+                    !isOrder(symbol)
                                     && first.type().equals(second.type())
                                     && !first.type().hasSpellings()
                             ? operands
                             : map(operands, casts::sortKey));
         } else if (first.kind() == Kind.ARRAY) {
-            List<Value> arrays = comparableArrays(operands);
+            List<Value> arrays = comparableArrays(written, isOrder(symbol));
             return BuiltIns.strict(
                     symbol,
                     Type.BOOL,
@@ -162,6 +176,10 @@ public final class Operators {
         }
         return BuiltIns.strict(
                 symbol, Type.BOOL, symbol.equals("=") && first.kind().isInteger() ? casts.unified(operands) : operands);
+    }
+
+    private static boolean isOrder(String comparison) {
+        return !comparison.equals("=") && !comparison.equals("<>");
     }
 
     /** IEEE 754 differs only if the side that is said to be greater can be NaN; for an equality, if both can. */
@@ -237,7 +255,7 @@ public final class Operators {
 
     /** Trailing spaces count only on a side of type {@code text}. A literal that fits gets the column's length, so that it can find a key. */
     private List<Value> withCharacter(Value character, Value other) {
-        if (other.type().equals(Type.TEXT) || other.kind() == Kind.CITEXT) {
+        if (other.type().equals(Type.TEXT) || other.type().isCollated() || other.kind() == Kind.CITEXT) {
             return List.of(casts.to(character, Kind.TEXT), casts.to(other, Kind.TEXT));
         }
         boolean fits = other.value() instanceof String text
@@ -246,8 +264,13 @@ public final class Operators {
     }
 
     /** Arrays whose elements kernels can compare. */
-    List<Value> comparableArrays(List<Value> values) {
-        List<Value> arrays = map(casts.ofOneKind(values), each -> casts.sortKey(array(each)));
+    private List<Value> comparableArrays(List<Value> values, boolean isOrder) {
+        return withPlainElements(map(
+                casts.ofOneKind(values),
+                each -> casts.collations().keys(values, isOrder).apply(array(each))));
+    }
+
+    private static List<Value> withPlainElements(List<Value> arrays) {
         if (!isPlain(arrays.get(0).type().element().kind())) {
             throw Invalid.unsupported(
                     "Comparing the elements of " + arrays.get(0).type(), null);
@@ -255,10 +278,17 @@ public final class Operators {
         return arrays;
     }
 
+    /** Two {@link #comparable} values in their common type. */
+    public List<Value> unified(Value left, Value right) {
+        return casts.unified(map(comparable(left, right), each -> Collations.derived(each, List.of(left, right))));
+    }
+
     private Value distinct(Value left, Value right) {
-        List<Value> operands = casts.unified(comparable(left, right));
+        List<Value> operands = unified(left, right);
         if (operands.get(0).kind().isFloat()) {
             operands = floatOperands("=", operands);
+        } else if (operands.get(0).type().isCollated()) {
+            operands = map(operands, casts::identity);
         }
         if (isPlain(operands.get(0).kind()) || operands.get(0).kind() == Kind.ENUM) {
             return not(BuiltIns.test("IS NOT DISTINCT FROM", operands.get(0), operands.get(1)));
@@ -297,7 +327,8 @@ public final class Operators {
                         : given);
         List<Value> elements = array.value() instanceof List<?> constants
                 ? constants.stream()
-                        .map(each -> Literals.of(each, array.type().element()))
+                        .map(each -> Collations.derived(
+                                Literals.of(each, array.type().element()), List.of(given)))
                         .toList()
                 : array.origin() == Value.Origin.ELEMENTS ? array.parts() : List.of();
         if (!elements.isEmpty()) {
@@ -310,19 +341,20 @@ public final class Operators {
             throw Invalid.unsupported(
                     "This operator with an array that is not written out", "Use EXISTS over unnest(…).");
         }
-        List<Value> both = elementAndArray(value, array);
+        List<Value> both = elementAndArray(value, array, isOrder(symbol));
         return kernel("quantified", Type.BOOL, both.get(0), Literals.text(symbol), Literals.bool(isAll), both.get(1));
     }
 
     /** A value and an array in a form that kernels can compare. */
-    List<Value> elementAndArray(Value value, Value array) {
+    List<Value> elementAndArray(Value value, Value array, boolean isOrder) {
         Value element = value.kind() == Kind.UNKNOWN
                 ? casts.to(value, array(array).type().element())
                 : value;
         List<Value> arrays = casts.ofOneKind(List.of(casts.array(List.of(element)), array));
+        UnaryOperator<Value> keys = casts.collations().keys(List.of(value, array), isOrder);
         return List.of(
-                casts.sortKey(casts.to(element, arrays.get(1).type().element().unmodified())),
-                comparableArrays(arrays).get(1));
+                keys.apply(casts.to(element, arrays.get(1).type().element().unmodified())),
+                withPlainElements(map(arrays, each -> keys.apply(array(each)))).get(1));
     }
 
     public static Value array(Value value) {
@@ -366,8 +398,8 @@ public final class Operators {
         if (symbol.endsWith("*")
                 || value.kind() == Kind.CITEXT
                 || (value.kind() == Kind.UNKNOWN && givenPattern.kind() == Kind.CITEXT)) {
-            text = kernel("lower", Type.TEXT, text);
-            pattern = kernel("lower", Type.TEXT, pattern);
+            text = casts.collations().withCase("lower", text, List.of(value, givenPattern));
+            pattern = casts.collations().withCase("lower", pattern, List.of(value, givenPattern));
         }
         // Flink has fast paths for a prefix, a suffix and a part.
         Value matches = pattern.value() instanceof String constant

@@ -70,6 +70,9 @@ public record Type(Kind kind, LogicalType logical) {
     }
 
     public static Type of(TextType stored) {
+        if (stored.family() == TextType.Family.COLLATED) {
+            return new Type(Kind.TEXT, stored.storage());
+        }
         return new Type(
                 Kind.valueOf(stored.family().name()), new NamedType("pg_catalog", stored.code(), stored.storage()));
     }
@@ -154,7 +157,13 @@ public record Type(Kind kind, LogicalType logical) {
     public boolean hasSpellings() {
         Type scalar = scalar();
         return scalar.kind == Kind.JSONB
-                || (scalar.kind.hasSortKey() && scalar.stored().hasSpellings());
+                || ((scalar.kind.hasSortKey() || scalar.isCollated())
+                        && scalar.stored().hasSpellings());
+    }
+
+    /** Whether it is text with another collation than the default. That takes the place of a length. */
+    public boolean isCollated() {
+        return kind == Kind.TEXT && TextType.of(logical).isPresent();
     }
 
     /** Itself, or that of an array's elements. */

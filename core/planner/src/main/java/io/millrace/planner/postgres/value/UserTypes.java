@@ -3,6 +3,7 @@ package io.millrace.planner.postgres.value;
 import io.millrace.base.SearchPath;
 import io.millrace.plan.postgres.EnumLabels;
 import io.millrace.plan.postgres.TextType;
+import io.millrace.plan.postgres.collation.Collation;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.ArrayList;
@@ -12,13 +13,23 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The enums, domains and opaque types that have been defined, by their qualified names. Immutable. */
+/** The enums, domains, opaque types and collations that have been defined, by their qualified names. Immutable. */
 public record UserTypes(Map<String, TypeDefinition> byName, List<String> searchPath) {
     public static final UserTypes NONE = new UserTypes(Map.of(), List.of(SearchPath.PUBLIC));
 
     /** Adds or replaces a type. */
     public UserTypes with(TypeDefinition given) {
-        TypeDefinition definition = given instanceof TypeDefinition.AddedLabel label ? extended(label) : given;
+        TypeDefinition definition = given instanceof TypeDefinition.AddedLabel label
+                ? extended(label)
+                : given instanceof TypeDefinition.CopiedCollation copy
+                        ? collations().resolved(copy)
+                        : given;
+        if (definition instanceof TypeDefinition.NewCollation created
+                && created.name().equals(Collation.DEFAULT_NAME)
+                && !created.collation().isDeterministic()) {
+            throw created.at()
+                    .error("The default collation must be deterministic", "Give it another name, and use COLLATE.");
+        }
         Map<String, TypeDefinition> all = new TreeMap<>(byName);
         all.remove(definition.name());
         for (String other : all.keySet()) {
@@ -67,7 +78,11 @@ public record UserTypes(Map<String, TypeDefinition> byName, List<String> searchP
         return new TypeDefinition.Enumeration(known.at(), known.name(), labels);
     }
 
-    private Optional<TypeDefinition> find(String name) {
+    public KnownCollations collations() {
+        return new KnownCollations(this);
+    }
+
+    Optional<TypeDefinition> find(String name) {
         return Stream.concat(searchPath.stream().map(schema -> SearchPath.qualified(schema, name)), Stream.of(name))
                 .flatMap(qualified -> Stream.ofNullable(byName.get(qualified)))
                 .findFirst();
@@ -89,9 +104,39 @@ public record UserTypes(Map<String, TypeDefinition> byName, List<String> searchP
         return domains.isEmpty() ? name : domains.get(domains.size() - 1).base();
     }
 
+    /** The length of a {@code varchar(n)}, or of the elements of an array of them; otherwise the largest one. */
+    public int maxLength(TypeName written) {
+        TypeName name = withoutDomains(written);
+        if (name.name().equals("array")) {
+            return maxLength(name.parts().get(0));
+        }
+        return name.name().equals("varchar") && !name.modifiers().isEmpty()
+                ? name.modifiers().get(0)
+                : Integer.MAX_VALUE;
+    }
+
     /** A domain is its base type. */
     public Type resolve(TypeName written) {
-        TypeName name = withoutDomains(written);
+        Type type = withoutCollation(withoutDomains(written));
+        String collation = Stream.concat(
+                        Stream.of(written), domains(written).stream().map(TypeDefinition.Domain::base))
+                .map(TypeName::collation)
+                .filter(collations()::applies)
+                .findFirst()
+                .orElse(null);
+        if (collation == null) {
+            return type;
+        }
+        Type text = Invalid.at(written.at(), () -> collations().text(collation));
+        if (!text.isCollated() && !type.scalar().isCollated()) {
+            return type;
+        } else if (type.scalar().kind() != Kind.TEXT) {
+            throw written.at().unsupported("This collation for the type " + type, "Declare it as text.");
+        }
+        return type.kind() == Kind.ARRAY ? text.array() : text;
+    }
+
+    private Type withoutCollation(TypeName name) {
         TypeDefinition own = find(name.name()).orElse(null);
         if (own instanceof TypeDefinition.Enumeration) {
             return Type.of(TextType.enumeration(own.name()));

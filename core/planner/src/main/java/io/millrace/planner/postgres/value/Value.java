@@ -42,6 +42,8 @@ public record Value(
         ELEMENTS,
         /** A text that is cast to JSON. */
         JSON_TEXT,
+        /** One with an explicit collation. */
+        COLLATE,
         /** A parameter without a type; its part is its position. */
         PARAMETER
     }

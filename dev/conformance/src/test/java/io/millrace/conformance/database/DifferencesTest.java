@@ -1,0 +1,121 @@
+package io.millrace.conformance.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.planner.SqlSession;
+import io.millrace.planner.postgres.value.Difference;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlWarning;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The planner names the differences from PostgreSQL that a view meets, and refuses what a collation leaves undefined. */
+class DifferencesTest {
+    private static final InputTable TABLE = PostgresTables.table(
+            "t",
+            Stream.of(
+                            "free numeric",
+                            "price numeric(10, 2)",
+                            "cash money",
+                            "n int",
+                            "f float8",
+                            "name text",
+                            "at timestamp",
+                            "doc xml",
+                            "mail caseless",
+                            "word german",
+                            "declared text COLLATE \"en-US-x-icu\"")
+                    .map(column -> column.split(" ", 2))
+                    .map(parts -> new PostgresTables.Column(parts[0], parts[1], ""))
+                    .toList(),
+            InputTable.Stream.UPSERT);
+
+    private static final SqlSession SESSION = PostgresView.session(List.of(TABLE), "UTC");
+
+    private static PlannedScript plan(SqlSession session, String query) {
+        return session.planInserts(
+                List.of(PostgresView.statement("CREATE OR REPLACE MATERIALIZED VIEW v AS " + query)));
+    }
+
+    private static List<String> differences(PlannedScript script) {
+        return script.warnings().stream()
+                .filter(warning -> warning.kind() == SqlWarning.Kind.DIFFERENCE)
+                .map(SqlWarning::message)
+                .toList();
+    }
+
+    /** After most differences comes a form of the expression that does not have it. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+        md5(id || '-' || free)                       ; FREE_SCALE_AS_TEXT
+        concat(name, price / 3)                      ; FREE_SCALE_AS_TEXT
+        md5(round(free, 2)::text) || price || n      ;
+        coalesce(price, 0)::text                     ; ONE_SCALE_AS_TEXT
+        round(coalesce(price, 0), 2)::text           ;
+        floor(price / 7 * 7)                         ; ROUNDED_QUOTIENT
+        floor(price * 7 / 7)                         ;
+        stddev(free)                                 ; LARGE_VARIANCE
+        stddev(price) + avg(free)                    ;
+        sum(f)::text                                 ; FLOAT_AS_TEXT
+        max(f)::text                                 ;
+        min(name COLLATE "de_DE.utf8")               ; LIBC_ORDER
+        name COLLATE "de_DE.utf8" = 'a'              ;
+        min(name COLLATE "de-DE-x-icu")              ;
+        substring(name FROM 'x(a|ab)')               ; ALTERNATIVES
+        regexp_replace(name, '[a|b]+|c', '')         ; ALTERNATIVES
+        substring(name FROM '(?:ab|a|c+)[|]')        ;
+        name ~ 'a|ab'                                ;
+        at::time                                     ; TIME_PRECISION
+        at::timestamp(3)::time                       ;
+        json_agg(t)::text                            ; JSON_LINE_BREAKS
+        json_agg(n)::text                            ;
+        xpath('/a/b', doc)                           ; XML_ATTRIBUTES
+        xpath('/a/b/text()', doc)                    ;
+        cash::text                                   ; MONEY
+        cash + cash                                  ;
+        """)
+    void aDifferenceIsNamed(String expression, @Nullable Difference expected) {
+        assertThat(differences(plan(SESSION, "SELECT " + expression + " AS x FROM t")))
+                .isEqualTo(
+                        expected == null ? List.of() : List.of("'v' may differ from PostgreSQL: " + expected.reason()));
+    }
+
+    @Test
+    void soIsOneOfAPlainViewThatIsRead() {
+        SESSION.execute(PostgresView.statement("CREATE VIEW labels AS\nSELECT id,\n  free::text AS label FROM t"));
+        PlannedScript script = plan(SESSION, "SELECT * FROM labels");
+        assertThat(differences(script)).singleElement().asString().startsWith("'labels' may differ");
+        assertThat(script.warnings().get(0).render()).startsWith("test:3:3: warning");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+        mail = word                                       ; which collation to use
+        min(mail || word)                                 ; which collation to use
+        name COLLATE any_case = name COLLATE phonebook    ; different explicit collations
+        mail LIKE 'a%'                                    ; nondeterministic collation
+        replace(name, mail, '')                           ; nondeterministic collation
+        name COLLATE nowhere                              ; does not exist
+        n COLLATE any_case                                ; cannot have a collation
+        """)
+    void whatPostgresRefusesIsRefused(String expression, String message) {
+        assertThatThrownBy(() -> plan(SESSION, "SELECT " + expression + " AS x FROM t"))
+                .isInstanceOf(SqlError.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void aProjectKeepsItsOrderUntilItDefinesTheDefault() {
+        String query = "SELECT min(declared) AS a, upper(max(name COLLATE \"C\")) AS b FROM t";
+        assertThat(plan(SESSION, query).planJson()).doesNotContain("collate");
+        assertThat(plan(PostgresView.session(List.of(TABLE), "UTC", "sv"), query)
+                        .planJson())
+                .contains("icu:en-US", "collate:text:ascii");
+    }
+}
