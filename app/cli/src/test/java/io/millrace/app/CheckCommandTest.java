@@ -53,6 +53,15 @@ class CheckCommandTest {
     }
 
     @Test
+    void namesADifferenceFromPostgresInAViewThatOnlyClientsRead() throws IOException {
+        CommandRun run = project.with("millrace.yaml", "dialect: postgres")
+                .with("sources.sql", "CREATE TABLE t (id int PRIMARY KEY, amount numeric);")
+                .with("a.sql", "CREATE VIEW labels AS SELECT id,\namount::text AS label FROM t;")
+                .run("check");
+        assertThat(run.out()).startsWith("a.sql:2:1: warning: 'labels' may differ from PostgreSQL");
+    }
+
+    @Test
     void tellsWhatIsOpenUntilTheProjectIsClosed() throws IOException {
         String note = "Every user can read these relations";
         project.with("a.sql", "CREATE MATERIALIZED VIEW total AS SELECT SUM(x) AS x FROM t;");

@@ -70,6 +70,19 @@ public class TestCommandTest {
     }
 
     @Test
+    void infiniteDatesAreWrittenAsInPostgres() throws IOException {
+        CommandRun run = project.with("ends.sql", """
+                CREATE TABLE terms (until DATE, since TIMESTAMP_LTZ(6)) WITH (KAFKA);
+                CREATE TABLE ends AS SELECT MAX(until) AS until, MIN(since) AS since FROM terms;
+                """).test("""
+                INSERT INTO terms VALUES ('infinity', '2001-01-01'), ('9999-12-31', '-infinity');
+                TEST 'wrong';
+                EXPECT ends VALUES ('9999-12-31', '-infinity');
+                """);
+        assertThat(run.out()).contains("missing  ('9999-12-31', '-infinity')", "surplus  ('infinity', '-infinity')");
+    }
+
+    @Test
     void aResultThatDependsOnTheCutIsReportedAsSuchAndNotRecorded() throws IOException {
         String tests = """
                 TEST 'late or not';

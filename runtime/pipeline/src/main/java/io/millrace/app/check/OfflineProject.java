@@ -466,10 +466,12 @@ public final class OfflineProject {
 
     /** A syntax check does not resolve the names in a view, so one that no pipeline uses is defined in a session. */
     private void checkUnusedViews(ProjectCatalog catalog, Set<SqlPosition> planned) {
-        List<StatementNames.Mention> views = catalog.pipelines().stream()
+        List<SqlStatement> unused = catalog.pipelines().stream()
                 .flatMap(pipeline -> statements(pipeline.file()))
                 .filter(statement ->
                         statement.kind() == StatementKind.CREATE_VIEW && !planned.contains(statement.position()))
+                .toList();
+        List<StatementNames.Mention> views = unused.stream()
                 .flatMap(statement -> StatementNames.subject(statement).stream())
                 .distinct()
                 .toList();
@@ -490,6 +492,7 @@ public final class OfflineProject {
                 }
             }
         }
+        unused.forEach(view -> session.differencesOf(view).forEach(this::addWarning));
     }
 
     /** Checks its indexes. */

@@ -1,5 +1,6 @@
 package io.millrace.app.sqltest;
 
+import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.TextType;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -43,6 +44,12 @@ record LiteralText(ZoneId zone, boolean rounds) {
     String of(@Nullable Object value, LogicalType type) {
         if (value == null) {
             return "NULL";
+        }
+        InfiniteTime infinite = value instanceof TimestampData time
+                ? InfiniteTime.ofMillis(time.getMillisecond())
+                : type.is(LogicalTypeRoot.DATE) ? InfiniteTime.ofDays((Integer) value) : null;
+        if (infinite != null) {
+            return quote(infinite.text());
         }
         return switch (type.getTypeRoot()) {
             case BOOLEAN -> (Boolean) value ? "TRUE" : "FALSE";

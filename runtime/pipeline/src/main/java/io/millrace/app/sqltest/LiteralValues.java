@@ -2,6 +2,7 @@ package io.millrace.app.sqltest;
 
 import io.millrace.app.sqltest.syntax.Literal;
 import io.millrace.app.sqltest.syntax.Literal.Kind;
+import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.ConversionKernels;
 import io.millrace.plan.postgres.KernelValues;
 import io.millrace.plan.postgres.TextType;
@@ -33,6 +34,7 @@ import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
@@ -89,6 +91,12 @@ final class LiteralValues {
     }
 
     private static Object value(Literal literal, LogicalType type, ZoneId zone) throws IOException {
+        InfiniteTime infinite = literal.kind() == Kind.STRING ? InfiniteTime.parse(literal.text()) : null;
+        if (infinite != null && type.is(LogicalTypeRoot.DATE)) {
+            return infinite.days();
+        } else if (infinite != null && type.is(LogicalTypeFamily.TIMESTAMP)) {
+            return TimestampData.fromEpochMillis(infinite.millis());
+        }
         return switch (type.getTypeRoot()) {
             case BOOLEAN -> Boolean.parseBoolean(text(literal, Kind.BOOLEAN, type));
             case TINYINT -> number(literal, type).byteValueExact();
