@@ -117,7 +117,7 @@ class PolicyFunctionsTest {
     }
 
     @Test
-    void aViewCanShareItsFileWithThemButCannotCallThem(@TempDir Path folder) throws IOException {
+    void aViewCanShareItsFileWithThemButCannotAskForItsReader(@TempDir Path folder) throws IOException {
         TestProjectFolder project = new TestProjectFolder(folder).with("millrace.yaml", "dialect: postgres\n");
         String view = SQL + """
                 CREATE MATERIALIZED VIEW v AS SELECT id, %s AS team FROM notes;
@@ -125,9 +125,9 @@ class PolicyFunctionsTest {
                 """;
         CommandRun accepted = project.with("a.sql", view.formatted("team")).run("check");
         assertThat(accepted.exitCode()).as(accepted.out()).isZero();
-        assertThat(project.with("a.sql", view.formatted("last_team()"))
+        assertThat(project.with("a.sql", view.formatted("app.is_in(team)"))
                         .run("check")
                         .out())
-                .contains("Only a row policy can call function 'last_team'");
+                .contains("auth.uid", "in function");
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.optimizer;
 
+import io.millrace.optimizer.clock.ClockInlining;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.optimizer.logical.PlanningContext;
@@ -36,6 +37,7 @@ public final class Optimizer {
         return List.of(
                 eachTree("erase named types", TypeErasure::apply),
                 inline,
+                new Pass("move the clock to its comparisons", plan -> ClockInlining.apply(plan, context)),
                 simplify,
                 eachTree("reduce set operations", new SetOperations(context)::apply),
                 eachTree("attach time windows to aggregates", WindowAggregates::apply),

@@ -25,7 +25,8 @@ public enum PlanCorrection {
     EQUAL_VALUES(6, "equal values that are written differently, such as -0 and 0, or 1 day and 24 hours, count as two"),
     WINDOW_VARIANCE(6, "a variance or standard deviation over a window or a match loses its digits for large values"),
     GROUPING_KEY(6, "a constant or a repeated column keeps its value in the grouping sets that lack it"),
-    GUARDED_SUBQUERY(6, "a subquery can fail for rows that a condition around it excludes");
+    GUARDED_SUBQUERY(6, "a subquery can fail for rows that a condition around it excludes"),
+    FROZEN_CLOCK(9, "a value that depends on the clock is computed only when its row changes");
 
     private final int revision;
     private final String fault;

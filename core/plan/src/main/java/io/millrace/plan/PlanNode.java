@@ -55,6 +55,7 @@ public sealed interface PlanNode
                 Recursion,
                 WorkingTable,
                 TemporalFilter,
+                ClockColumns,
                 Sink,
                 UnknownNode {
 

@@ -5,8 +5,10 @@ import io.millrace.data.SecretOptions;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.text.EditableSyntax;
 import io.millrace.planner.text.FileName;
+import io.millrace.planner.text.FunctionBodies;
 import io.millrace.planner.text.MaterializedSyntax;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SourceText;
@@ -226,9 +228,18 @@ public record ClientDdl(
                 readerOf("millrace_query"));
     }
 
-    /** A statement in Flink's dialect that calls a function, so that planning it checks the function; empty for one in Java or for policies. */
+    /** A statement in Flink's dialect that uses a function, so that planning it checks the function; empty for one in Java. */
     public static Optional<String> callerOf(SqlStatement create) {
-        return InlineFunctions.isDefinition(create) && !PostgresStatements.isForPolicies(create)
+        if (InlineFunctions.isDefinition(create) && create.dialect() == SqlDialect.POSTGRES) {
+            // Flink's dialect may be unable to call it. A name before a parenthesis suffices to have it defined.
+            return FunctionBodies.parse(create)
+                            .filter(Statement.CreateFunction::needsCaller)
+                            .isPresent()
+                    ? Optional.empty()
+                    : Optional.of(collecting("SELECT checked FROM (VALUES (1)) AS "
+                            + SqlToken.quoted(create.definedName().orElseThrow()) + " (checked)"));
+        }
+        return InlineFunctions.isDefinition(create)
                 ? Optional.of(collecting(
                         "SELECT " + SqlToken.quoted(create.definedName().orElseThrow()) + "("
                                 + String.join(", ", Collections.nCopies(InlineFunctions.parameterCount(create), "NULL"))

@@ -4,7 +4,9 @@ import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.flinksql.KernelModule;
 import io.millrace.planner.names.TypePlaces;
 import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
+import io.millrace.planner.text.FunctionBodies;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlLexer;
@@ -28,6 +30,7 @@ final class Dialects {
     private final Map<SqlPosition, List<SqlWarning>> differences = new HashMap<>();
     private UserTypes types = UserTypes.NONE;
     private boolean hasMoney;
+    private PostgresFunctions ofPostgres = PostgresFunctions.NONE;
 
     Dialects(FlinkEnvironment flink) {
         this.flink = flink;
@@ -46,7 +49,7 @@ final class Dialects {
     }
 
     private FlinkCatalog.Session session() {
-        return FlinkCatalog.Session.of(flink, functions, types);
+        return FlinkCatalog.Session.of(flink, functions, ofPostgres, types);
     }
 
     /** Empty unless the statement is the header of a query in PostgreSQL's dialect. */
@@ -78,21 +81,71 @@ final class Dialects {
     }
 
     private void defineFunction(SqlStatement statement) {
-        InlineFunction function;
-        try {
-            function = statement.dialect() == SqlDialect.POSTGRES
-                    ? postgres.function(statement)
-                    : functions.read(statement);
-        } catch (SqlError e) {
-            // A policy binds the body itself, so the error is one only for other callers.
-            if (!functions.ofPolicies().containsValue(e) && !PostgresStatements.isForPolicies(statement)) {
-                throw e;
+        String name = statement.definedName().orElseThrow();
+        Statement.CreateFunction definition = statement.dialect() == SqlDialect.POSTGRES
+                ? (Statement.CreateFunction) PostgresStatements.parse(statement)
+                : null;
+        boolean isOverload = definition != null && !ofPostgres.named(name).isEmpty() && !ofPostgres.has(definition);
+        boolean exists =
+                functions.find(name).isPresent() || !ofPostgres.named(name).isEmpty();
+        if (exists && !isOverload && !statement.hasLeading("REPLACE")) {
+            if (statement.hasLeading("IF")) {
+                return;
             }
-            functions.addOfPolicies(statement, e);
+            throw functionError(
+                    statement,
+                    "is defined twice",
+                    "Only functions in PostgreSQL's dialect can be overloaded, by the types of their parameters.");
+        } else if (definition == null) {
+            addInline(functions.read(statement));
+            ofPostgres = ofPostgres.without(name);
             return;
         }
+        PostgresFunctions all = ofPostgres.with(definition);
+        if (all.named(name).size() > 1) {
+            functions.addUnavailable(
+                    statement,
+                    functionError(
+                            statement,
+                            "is overloaded, so only a query in PostgreSQL's dialect can call it",
+                            "Call it in a view, and read that."));
+        } else {
+            try {
+                addInline(postgres.function(statement));
+            } catch (SqlError e) {
+                if (!dependsOnCaller(statement, definition)) {
+                    throw e;
+                }
+                functions.addUnavailable(statement, e);
+            }
+        }
+        ofPostgres = all;
+    }
+
+    /** A query in its own dialect binds such a body itself, so its errors are reported there. */
+    private boolean dependsOnCaller(SqlStatement statement, Statement.CreateFunction definition) {
+        return definition.needsCaller()
+                || definition
+                        .query()
+                        .calls(definition.name().substring(definition.name().indexOf('.') + 1))
+                || FunctionBodies.uses(statement).stream()
+                        .map(StatementNames.Mention::name)
+                        .anyMatch(used -> used.kind() == StatementNames.Kind.RELATION
+                                || (!ofPostgres.named(used.text()).isEmpty()
+                                        && functions.find(used.text()).isEmpty()));
+    }
+
+    private void addInline(InlineFunction function) {
         kernels.declare(SqlLexer.tokens(function.body(), 0), flink);
-        functions.add(statement, function);
+        functions.add(function);
+    }
+
+    private static SqlError functionError(SqlStatement statement, String problem, String hint) {
+        return SqlError.in(
+                statement,
+                statement.definedPath().orElseThrow().last(),
+                "Function '" + statement.definedName().orElseThrow() + "' " + problem,
+                hint);
     }
 
     UserTypes types() {
@@ -105,6 +158,7 @@ final class Dialects {
 
     /** Returns whether it was a function in SQL. */
     boolean dropFunction(String name) {
+        ofPostgres = ofPostgres.without(name);
         return functions.drop(name);
     }
 

@@ -17,10 +17,10 @@ import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.postgres.catalog.SqlFunction;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.result.AppliedCorrections;
 import io.millrace.planner.result.MaintainedTables;
-import io.millrace.planner.text.SqlError;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.FlinkEnvironment;
 import io.millrace.rewrite.JavaFunctions;
@@ -59,16 +59,17 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
             String database,
             ZoneId zone,
             Map<String, InlineFunction> functions,
-            Map<String, SqlError> functionsOfPolicies,
+            PostgresFunctions ofPostgres,
             UserTypes types) {
-        static Session of(FlinkEnvironment flink, InlineFunctions functions, UserTypes types) {
+        static Session of(
+                FlinkEnvironment flink, InlineFunctions functions, PostgresFunctions ofPostgres, UserTypes types) {
             return new Session(
                     flink,
                     String.valueOf(flink.getCurrentCatalog()),
                     String.valueOf(flink.getCurrentDatabase()),
                     flink.getConfig().getLocalTimeZone(),
                     functions.all(),
-                    functions.ofPolicies(),
+                    ofPostgres,
                     types);
         }
 
@@ -186,11 +187,12 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
     }
 
     @Override
+    public List<SqlFunction> sqlFunctions(String name, boolean asOwner) {
+        return session.ofPostgres.named(name);
+    }
+
+    @Override
     public Optional<InlineFunction> inlineFunction(String name) {
-        SqlError unavailable = session.functionsOfPolicies.get(name.toLowerCase(Locale.ROOT));
-        if (unavailable != null) {
-            throw unavailable;
-        }
         return Optional.ofNullable(session.functions.get(name.toLowerCase(Locale.ROOT)));
     }
 

@@ -1,6 +1,5 @@
 package io.millrace.planner;
 
-import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.text.Script;
@@ -11,6 +10,7 @@ import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ParsedDefinitions implements ReadDefinitions {
     private final UserTypes types;
     private final Map<String, SqlStatement> views = new HashMap<>();
-    private final Map<String, SqlStatement> functions = new HashMap<>();
+    private final Map<String, List<Statement.CreateFunction>> functions = new HashMap<>();
     private final Set<String> functionNames = new HashSet<>();
 
     ParsedDefinitions(PortableDefinitions texts) {
@@ -36,22 +36,24 @@ final class ParsedDefinitions implements ReadDefinitions {
         texts.views().forEach((name, text) -> statement(text)
                 .filter(view -> view.kind() == StatementKind.CREATE_VIEW)
                 .ifPresent(view -> views.put(name, view)));
-        texts.functions().forEach((name, text) -> statement(text)
-                .filter(function -> !function.isPythonFunction() && InlineFunctions.isDefinition(function))
-                .ifPresent(function -> functions.put(name, function)));
+        texts.functions().forEach((name, text) -> functions.put(name, PostgresFunctions.of(statements(text))));
+        functions.values().removeIf(List::isEmpty);
         functionNames.addAll(texts.functions().keySet());
         functionNames.addAll(texts.otherFunctions());
     }
 
     private static Optional<SqlStatement> statement(String text) {
+        return statements(text).stream().findFirst();
+    }
+
+    private static List<SqlStatement> statements(String text) {
         if (text.contains("${")) {
-            return Optional.empty(); // a reference could read a file or the environment
+            return List.of(); // a reference could read a file or the environment
         }
         try {
-            return Script.split(new SqlFile("definition", text), SqlDialect.POSTGRES.asVariables()).stream()
-                    .findFirst();
+            return Script.split(new SqlFile("definition", text), SqlDialect.POSTGRES.asVariables());
         } catch (SqlError e) {
-            return Optional.empty();
+            return List.of();
         }
     }
 
@@ -83,12 +85,14 @@ final class ParsedDefinitions implements ReadDefinitions {
 
     @Override
     public boolean isExpandableFunction(String name) {
-        return functions.containsKey(name.toLowerCase(Locale.ROOT));
+        return !overloads(name).isEmpty()
+                && overloads(name).stream()
+                        .noneMatch(function -> function.query().isDefiner());
     }
 
     @Override
-    public Optional<Statement.CreateFunction> definition(String name) {
-        return parsed(functions.get(name.toLowerCase(Locale.ROOT)), Statement.CreateFunction.class);
+    public List<Statement.CreateFunction> overloads(String name) {
+        return functions.getOrDefault(name.toLowerCase(Locale.ROOT), List.of());
     }
 
     @Override

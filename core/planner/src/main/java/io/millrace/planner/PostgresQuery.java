@@ -51,7 +51,23 @@ final class PostgresQuery {
         this.syntax = (Statement.WithQuery) PostgresStatements.parse(statement);
         this.session = session;
         this.resolved = catalog.resolved();
-        this.first = bind(resolved, catalog.plan());
+        try {
+            this.first = bind(resolved, catalog.plan());
+        } catch (SqlError e) {
+            addObstacles(e);
+            throw e;
+        }
+    }
+
+    /** Adds all that is wrong with the query, as suppressed errors. */
+    private void addObstacles(SqlError first) {
+        try {
+            new Binder(FlinkCatalog.of(session), span -> cause -> cause)
+                    .obstacles(syntax)
+                    .forEach(each -> first.addSuppressed(SqlError.of(statement.source(), each)));
+        } catch (RuntimeException | StackOverflowError e) {
+            // Going on after an error is a courtesy. The first one stands.
+        }
     }
 
     SqlStatement statement() {

@@ -60,13 +60,6 @@ final class PostgresStatements {
         return placed(statement, () -> translator().function((Statement.CreateFunction) parse(statement)));
     }
 
-    /** Whether the definition of a function in SQL is one that only row policies can call. */
-    static boolean isForPolicies(SqlStatement definition) {
-        return definition.dialect() == SqlDialect.POSTGRES
-                && parse(definition) instanceof Statement.CreateFunction function
-                && function.isForPolicies();
-    }
-
     static <T> T placed(SqlStatement statement, Supplier<T> step) {
         try {
             return step.get();

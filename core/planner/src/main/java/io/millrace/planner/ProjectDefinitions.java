@@ -1,11 +1,14 @@
 package io.millrace.planner;
 
+import static io.millrace.optimizer.logical.Lists.map;
+
 import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.FunctionBodies;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The definitions in the files of a project. */
 public final class ProjectDefinitions implements ReadDefinitions {
@@ -36,6 +40,7 @@ public final class ProjectDefinitions implements ReadDefinitions {
     private final UserTypes types;
     private final Map<Name, Definition> byName = new HashMap<>();
     private final Map<Name, Boolean> expandable = new HashMap<>();
+    private final Map<Name, List<Statement.CreateFunction>> overloads = new HashMap<>();
 
     /** @param configured the files that set options, such as a time zone */
     public ProjectDefinitions(Definitions definitions, Set<SqlFile> configured) {
@@ -71,8 +76,20 @@ public final class ProjectDefinitions implements ReadDefinitions {
     }
 
     @Override
-    public Optional<Statement.CreateFunction> definition(String name) {
-        return parsed(Name.of(StatementNames.Kind.FUNCTION, name), Statement.CreateFunction.class);
+    public List<Statement.CreateFunction> overloads(String name) {
+        Definition function = byName.get(Name.of(StatementNames.Kind.FUNCTION, name));
+        return function == null ? List.of() : overloads(function);
+    }
+
+    /** A row policy can call these even if they are not expandable, and then reports what they need. */
+    private synchronized List<Statement.CreateFunction> overloads(Definition function) {
+        return overloads.computeIfAbsent(
+                function.place().name(),
+                name -> function.statements().stream().allMatch(each -> FunctionBodies.parse(each)
+                                        .isPresent())
+                                && definitions.isUnambiguous(name)
+                        ? PostgresFunctions.of(function.statements())
+                        : List.of());
     }
 
     @Override
@@ -122,9 +139,10 @@ public final class ProjectDefinitions implements ReadDefinitions {
         }
         byName.forEach((name, definition) -> {
             boolean isFunction = name.kind() == StatementNames.Kind.FUNCTION;
-            if (isExpandable(definition) && isPortable(definition, known)) {
+            if ((isFunction ? isSql(definition, new HashSet<>()) : isExpandable(definition))
+                    && isPortable(definition, known)) {
                 (isFunction ? functions : views)
-                        .put(name.text(), definition.create().words());
+                        .put(name.text(), String.join(";\n", map(definition.statements(), SqlStatement::words)));
             } else if (isFunction) {
                 otherFunctions.add(name.text());
             } else if (definition.create().kind() == StatementKind.CREATE_VIEW) {
@@ -135,6 +153,25 @@ public final class ProjectDefinitions implements ReadDefinitions {
             }
         });
         return new PortableDefinitions(typeTexts, views, functions, otherFunctions, engineViews);
+    }
+
+    /** Whether a function, and all that it calls, is written in PostgreSQL's dialect. */
+    private boolean isSql(Definition function, Set<Name> seen) {
+        return !seen.add(function.place().name())
+                || (!overloads(function).isEmpty()
+                        && uses(function).stream()
+                                .filter(use -> use.name().kind() == StatementNames.Kind.FUNCTION)
+                                .map(use -> byName.get(use.name()))
+                                .allMatch(used -> used == null || isSql(used, seen)));
+    }
+
+    /** Without the calls among the overloads of a function. */
+    private static List<StatementNames.Mention> uses(Definition definition) {
+        return definition.statements().stream()
+                .flatMap(statement -> StatementNames.used(statement).stream())
+                .filter(use -> use.name().kind() != StatementNames.Kind.FUNCTION
+                        || !use.name().equals(definition.place().name()))
+                .toList();
     }
 
     /** Adds a view or function after those that it uses. False if it needs more than served tables and plain SQL. */
@@ -160,8 +197,8 @@ public final class ProjectDefinitions implements ReadDefinitions {
         Boolean isPortable = known.get(definition.place().name());
         if (isPortable == null) {
             isPortable = !hasVariable(definition)
-                    && StatementNames.used(definition.create()).stream()
-                            .flatMap(use -> definitions.resolve(use).stream())
+                    && uses(definition).stream()
+                            .flatMap(use -> Stream.ofNullable(byName.get(use.name())))
                             .filter(this::isExpandable)
                             .allMatch(used -> isPortable(used, known));
             known.put(definition.place().name(), isPortable);
@@ -197,13 +234,18 @@ public final class ProjectDefinitions implements ReadDefinitions {
         SqlStatement create = definition.create();
         try {
             boolean fits = create.dialect() == SqlDialect.POSTGRES
-                    && definition.statements().size() == 1
                     && (InlineFunctions.isDefinition(create)
-                            || (create.kind() == StatementKind.CREATE_VIEW && !configured.contains(create.file())))
+                            // Only the engine reads tables with other rights than the reader's.
+                            ? !overloads(definition).isEmpty()
+                                    && overloads(definition).stream().noneMatch(function -> function.query()
+                                            .isDefiner())
+                            : (definition.statements().size() == 1
+                                    && create.kind() == StatementKind.CREATE_VIEW
+                                    && !configured.contains(create.file())))
                     && !(PostgresStatements.parse(create) instanceof Statement.Words)
                     && create.tokens().stream().noneMatch(token -> STREAMING.contains(token.text()))
                     && definitions.isUnambiguous(name)
-                    && StatementNames.used(create).stream().allMatch(this::isAvailable);
+                    && uses(definition).stream().allMatch(this::isAvailable);
             expandable.put(name, fits);
             return fits;
         } catch (SqlError e) {
@@ -216,6 +258,7 @@ public final class ProjectDefinitions implements ReadDefinitions {
                 .resolve(use)
                 .map(used -> used.equals(byName.get(use.name()))
                         && (used.isMaintained() || used.isEditable() || isExpandable(used)))
-                .orElse(use.name().kind() == StatementNames.Kind.FUNCTION);
+                .orElse(use.name().kind() == StatementNames.Kind.FUNCTION
+                        || use.statement().kind() == StatementKind.CREATE_FUNCTION);
     }
 }

@@ -1,10 +1,8 @@
 package io.millrace.planner;
 
-import io.millrace.planner.postgres.Translator;
-import io.millrace.planner.postgres.catalog.Catalog;
-import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
+import java.util.List;
 import java.util.Optional;
 
 /** The types, SQL functions and plain views of a project, for the queries of clients. It does not load Flink's planner. Thread-safe. */
@@ -19,12 +17,8 @@ public interface ReadDefinitions {
 
     boolean isExpandableFunction(String name);
 
-    /** Empty unless it is written in PostgreSQL's dialect, and so are those that it calls. */
-    Optional<Statement.CreateFunction> definition(String function);
-
-    default Optional<InlineFunction> function(String name, Catalog catalog) {
-        return definition(name).map(function -> new Translator(catalog).function(function));
-    }
+    /** The overloads of a function; none unless it is written in PostgreSQL's dialect. */
+    List<Statement.CreateFunction> overloads(String function);
 
     /** Empty unless its query can take its place: one in PostgreSQL's dialect that reads only served tables. */
     Optional<Statement.CreateAs> view(String name);

@@ -2,6 +2,7 @@ package io.millrace.app.command;
 
 import io.millrace.app.check.OfflineProject;
 import io.millrace.app.foreign.ForeignServer;
+import io.millrace.app.foreign.ViewImport;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.connect.feed.SchemaSource;
 import io.millrace.data.ErrorCode;
@@ -18,7 +19,8 @@ import picocli.CommandLine.Option;
 /** {@code millrace import}: stores the tables that {@code IMPORT FOREIGN SCHEMA} names. */
 @Command(
         name = "import",
-        description = "Store the tables that a project imports from its databases, as they are now.",
+        description =
+                "Store the tables that a project imports from its databases, and take over the views that have changed there.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
@@ -31,9 +33,7 @@ final class ImportCommand implements Callable<Integer> {
     @Mixin
     private ProjectOptions options = new ProjectOptions();
 
-    @Option(
-            names = "--views",
-            description = "Also bring PostgreSQL's views that the project lacks, as materialized views.")
+    @Option(names = "--views", description = "Also bring PostgreSQL's views that the project lacks.")
     private boolean withViews;
 
     @Override
@@ -61,7 +61,8 @@ final class ImportCommand implements Callable<Integer> {
             boolean isReady = true;
             for (ForeignServer server : servers) {
                 try (SchemaSource.Inspector database = server.connect(runtime)) {
-                    isReady &= new SchemaImport(server, database, withViews).write(options, runtime, false);
+                    isReady &= new SchemaImport(server, database, withViews, ViewImport.isFollowed(catalog, server))
+                            .write(options, runtime, false);
                 }
             }
             return isReady ? ExitCode.OK : ExitCode.SOFTWARE;

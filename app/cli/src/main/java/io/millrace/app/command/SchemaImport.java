@@ -33,6 +33,7 @@ final class SchemaImport {
     private final ForeignSchema schema;
     private final ForeignSchema.@Nullable Views views;
     private final ForeignAccess access;
+    private final boolean bringsViews;
     private final List<Problem> ofServer;
     private final List<Problem> ofTables;
     private final SchemaSource.Size size;
@@ -40,10 +41,16 @@ final class SchemaImport {
 
     /** Everything is read first, so that a failure leaves no files. */
     SchemaImport(ForeignServer server, SchemaSource.Inspector database, boolean withViews) {
+        this(server, database, withViews, false);
+    }
+
+    /** @param followsViews whether the project has views of an earlier import */
+    SchemaImport(ForeignServer server, SchemaSource.Inspector database, boolean withViews, boolean followsViews) {
+        this.bringsViews = withViews;
         this.server = server;
         this.ofServer = database.checkServer();
         this.schema = server.describe(database);
-        this.views = withViews ? database.views() : null;
+        this.views = withViews || followsViews ? database.views() : null;
         this.access = database.access();
         this.ofTables = DatabaseComparison.problems(server, schema, database);
         this.size = database.size(schema.tables());
@@ -76,7 +83,7 @@ final class SchemaImport {
             ViewImport.Found found = new ViewImport.Found(schema, views, access);
             writeViews(
                     project.folder(),
-                    ViewImport.of(server, found, project.open(runtime).project(), isNewProject),
+                    ViewImport.of(server, found, project.open(runtime).project(), isNewProject, bringsViews),
                     views.zone());
         }
         list("Note", ofServer.stream().filter(problem -> !problem.isError()));
@@ -108,17 +115,23 @@ final class SchemaImport {
                 + (size.bytes() > 0 ? " (" + ResumedText.size(size.bytes()) + ")" : "");
     }
 
-    private static void writeViews(Path folder, ViewImport.Result result, String zone) {
+    private void writeViews(Path folder, ViewImport.Result result, String zone) {
         // First, so that a running server never has a view without its rights.
         if (!result.access().isEmpty()) {
             write(folder, AccessFile.PATH, read(folder.resolve(AccessFile.PATH)) + result.access());
         }
         result.files().forEach((path, text) -> write(folder, path, text));
-        System.out.println(folder.resolve("views").normalize() + ": " + result.views() + " of "
-                + count((long) result.views() + result.skipped().size(), "view"));
+        result.updates().forEach(System.out::println);
+        if (bringsViews || result.views() + result.skipped().size() > 0) {
+            System.out.println(folder.resolve("views").normalize() + ": " + result.views() + " of "
+                    + count((long) result.views() + result.skipped().size(), "view"));
+        }
         if (result.views() > 0) {
             System.out.println("  Their time zone is " + zone + ".");
         }
+        result.plain()
+                .forEach(view -> System.out.println("  " + view
+                        + " is a plain view: its values change continuously, so they are computed when it is read"));
         result.filtered()
                 .forEach((view, tables) ->
                         System.out.println("  " + view + " has the policies of " + String.join(", ", tables)));
@@ -126,6 +139,13 @@ final class SchemaImport {
                 .forEach((view, reason) ->
                         System.out.println("  " + view + " is closed to all but operators: " + reason));
         result.skipped().forEach((view, reason) -> System.out.println("  " + view + " cannot run: " + reason));
+        result.missing()
+                .forEach((function, callers) ->
+                        System.out.println("  " + function + ". It is needed by " + String.join(", ", callers)));
+        if (!result.missing().isEmpty()) {
+            System.out.println(
+                    "  Define such a function in the project, in SQL or Python, and run 'millrace import --views'.");
+        }
         result.warnings().forEach(warning -> System.out.println(warning.render()));
     }
 

@@ -149,7 +149,7 @@ class ImportedDatabaseTest {
                     .contains("5 of 5 views", "America/New_York");
             try (Server server = start("PGPASSWORD", "")) {
                 assertThat(warnings(server, "above")).contains("leaves 2 rows out of funded");
-                assertThat(warnings(server, "past")).contains("does not follow the clock");
+                assertThat(warnings(server, "past")).doesNotContain("does not follow the clock");
                 server.stop();
             }
             try (Server server = start("PGPASSWORD", "")) {

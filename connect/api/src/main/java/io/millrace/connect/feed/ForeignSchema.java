@@ -26,8 +26,15 @@ public record ForeignSchema(List<Type> types, List<Table> tables) {
     /** @param generated the expression of a column that the database's log lacks */
     public record Column(String name, String type, @Nullable String generated) {}
 
-    /** @param zone the time zone in which the database evaluates them */
-    public record Views(List<View> views, List<Routine> functions, String zone) {}
+    /**
+     * @param zone the time zone in which the database evaluates them
+     * @param settings those of the application, such as {@code app.currency}, that a new session has
+     */
+    public record Views(List<View> views, List<Routine> functions, String zone, Map<String, String> settings) {
+        public Views(List<View> views, List<Routine> functions, String zone) {
+            this(views, functions, zone, Map.of());
+        }
+    }
 
     /**
      * @param calls the ids of the {@link Routine}s in its query
@@ -51,9 +58,25 @@ public record ForeignSchema(List<Type> types, List<Table> tables) {
     /**
      * A function that is not built into the database.
      *
-     * @param statement its definition; null unless it is written in SQL
-     * @param language what it is otherwise, for people
+     * @param head its {@code CREATE FUNCTION}, up to the body
+     * @param body a query, or the text in another language
+     * @param language {@link #SQL}, or what it is otherwise, for people
+     * @param parameterTypes those of its inputs
      */
     public record Routine(
-            String id, String schema, String name, @Nullable String statement, String language, List<String> calls) {}
+            String id,
+            String schema,
+            String name,
+            String head,
+            String body,
+            String language,
+            List<String> parameterTypes,
+            boolean returnsRows,
+            List<String> calls) {
+        public static final String SQL = "sql";
+
+        public boolean isSql() {
+            return language.equals(SQL);
+        }
+    }
 }

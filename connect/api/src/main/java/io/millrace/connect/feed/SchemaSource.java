@@ -28,6 +28,11 @@ public interface SchemaSource {
         /** Of all schemas. */
         ForeignSchema.Views views();
 
+        /** The same without the zone and the settings, which is cheaper. */
+        default ForeignSchema.Views definitions() {
+            return views();
+        }
+
         /** Its grants and row policies. */
         default ForeignAccess access() {
             return ForeignAccess.NONE;

@@ -32,6 +32,10 @@ final class DatabaseInspector implements SchemaSource.Inspector {
 
         ForeignSchema.Views views() throws SQLException;
 
+        default ForeignSchema.Views definitions() throws SQLException {
+            return views();
+        }
+
         default ForeignAccess access() throws SQLException {
             return ForeignAccess.NONE;
         }
@@ -73,6 +77,11 @@ final class DatabaseInspector implements SchemaSource.Inspector {
     @Override
     public ForeignSchema.Views views() {
         return ask(reader::views);
+    }
+
+    @Override
+    public ForeignSchema.Views definitions() {
+        return ask(reader::definitions);
     }
 
     @Override

@@ -8,13 +8,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -69,16 +65,6 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                WHERE r.ev_class = c.oid AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_class'::regclass AND u.oid <> c.oid) AS reads
             FROM %s WHERE c.relkind IN ('v', 'm') ORDER BY 1, 2""".formatted(RELATIONS);
 
-    private static final String FUNCTIONS = """
-            SELECT p.oid, n.nspname AS schema, p.proname AS name, p.prokind = 'a' AS is_aggregate, l.lanname AS language, p.proisstrict,
-              p.oid::regproc AS sql_name, pg_get_function_arguments(p.oid) AS arguments, pg_get_function_result(p.oid) AS result,
-              p.prosrc AS body, p.proconfig IS NOT NULL AS has_settings,
-              CASE WHEN l.lanname = 'sql' AND p.prokind = 'f' THEN pg_get_functiondef(p.oid) END AS statement
-            FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace JOIN pg_language l ON l.oid = p.prolang
-            WHERE n.nspname !~ '^pg_|^information_schema$'
-              AND p.oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_proc'::regclass AND deptype = 'e')
-            ORDER BY 2, 3, 1""";
-
     /** For when {@link SessionZone} cannot log in. The log's zone often is that of the configuration. */
     private static final String GUESSED_ZONE = """
             SELECT coalesce((SELECT substr(setting, 10) FROM pg_db_role_setting s JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) setting
@@ -92,8 +78,6 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
               current_setting('max_replication_slots') AS all_max_replication_slots, current_setting('max_wal_senders') AS all_max_wal_senders""";
 
     private static final long OLDEST_VERSION = 130_000;
-    private static final Pattern CALL = Pattern.compile("\"?([\\w$]+)\"?\\s*\\(");
-    private static final Pattern ONE_SELECT = Pattern.compile("(?is)\\s*select\\s+([^;]*?)[\\s;]*");
 
     private final PostgresCatalog catalog;
     private final CatalogConnection connection;
@@ -165,9 +149,19 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
 
     @Override
     public ForeignSchema.Views views() throws SQLException {
+        ForeignSchema.Views found = definitions();
+        return new ForeignSchema.Views(
+                found.views(),
+                found.functions(),
+                SessionZone.javaName(zone(connection, config)),
+                PostgresRoutines.settings(connection));
+    }
+
+    @Override
+    public ForeignSchema.Views definitions() throws SQLException {
         connection.execute(BEGIN);
         List<Row> views = connection.rows(VIEWS);
-        List<Row> functions = connection.rows(FUNCTIONS);
+        List<ForeignSchema.Routine> functions = PostgresRoutines.read(connection);
         connection.execute("COMMIT");
         return new ForeignSchema.Views(
                 views.stream()
@@ -180,8 +174,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                                 view.is("is_materialized"),
                                 PostgresTables.names(view.text("indexes"))))
                         .toList(),
-                functions.stream().map(function -> routine(function, functions)).toList(),
-                SessionZone.javaName(zone(connection, config)));
+                functions,
+                "");
     }
 
     @Override
@@ -201,38 +195,6 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                     guess);
             return guess;
         }
-    }
-
-    /** PostgreSQL does not record what a quoted body calls, so that goes by name. */
-    private static ForeignSchema.Routine routine(Row function, List<Row> all) {
-        Set<String> called = CALL.matcher(function.text("statement"))
-                .results()
-                .skip(1)
-                .map(call -> call.group(1).toLowerCase(Locale.ROOT))
-                .collect(Collectors.toSet());
-        List<String> calls = all.stream()
-                .filter(other -> called.contains(other.text("name").toLowerCase(Locale.ROOT)))
-                .map(other -> other.text("oid"))
-                .toList();
-        Matcher select = ONE_SELECT.matcher(function.text("body"));
-        String statement = function.values().get("statement");
-        if (statement != null && select.matches() && !function.is("has_settings")) {
-            // A project finds the functions that a body calls only outside of quotes.
-            statement = "CREATE FUNCTION %s(%s) RETURNS %s%s\nRETURN %s\n"
-                    .formatted(
-                            function.text("sql_name"),
-                            function.text("arguments"),
-                            function.text("result"),
-                            function.is("proisstrict") ? " STRICT" : "",
-                            select.group(1));
-        }
-        return new ForeignSchema.Routine(
-                function.text("oid"),
-                function.text("schema"),
-                function.text("name"),
-                statement,
-                function.is("is_aggregate") ? "a user-defined aggregate" : "a function in " + function.text("language"),
-                calls);
     }
 
     private Row server() throws SQLException {

@@ -2,12 +2,15 @@ package io.millrace.engine.graph;
 
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.Source;
+import io.millrace.plan.ClockColumns;
 import io.millrace.plan.OnError;
+import io.millrace.plan.TemporalFilter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -220,5 +223,11 @@ public final class Graph {
 
     private static <T> List<T> ofType(List<GraphNode> nodes, Class<T> type) {
         return nodes.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    /** Whether the clock can change its results after all input has ended. */
+    public boolean followsClock() {
+        Set<String> operators = Set.of(TemporalFilter.class.getSimpleName(), ClockColumns.class.getSimpleName());
+        return nodes().stream().anyMatch(node -> operators.contains(node.name()));
     }
 }

@@ -47,6 +47,7 @@ import io.millrace.operators.rank.WindowRankOperator;
 import io.millrace.operators.recursion.RecursionOperator;
 import io.millrace.operators.sort.SortOperator;
 import io.millrace.operators.sort.TemporalSortOperator;
+import io.millrace.operators.temporal.ClockColumnsOperator;
 import io.millrace.operators.temporal.TemporalFilterOperator;
 import io.millrace.operators.window.GlobalWindowAggregateOperator;
 import io.millrace.operators.window.GroupWindowAggregateOperator;
@@ -57,6 +58,7 @@ import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.AsyncCorrelate;
 import io.millrace.plan.Calc;
 import io.millrace.plan.ChangelogNormalize;
+import io.millrace.plan.ClockColumns;
 import io.millrace.plan.Correlate;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.DeltaJoin;
@@ -320,6 +322,8 @@ final class OperatorTable {
             return RecursionOperator.factory(plan, recursion, configuration, expressions);
         } else if (node instanceof TemporalFilter filter) {
             return TemporalFilterOperator.factory(filter, expressions);
+        } else if (node instanceof ClockColumns clock) {
+            return ClockColumnsOperator.factory(clock, expressions);
         } else if (node instanceof Match match) {
             return MatchOperator.factory(match, input(match, 0), expressions);
         } else if (node instanceof TemporalSort sort) {

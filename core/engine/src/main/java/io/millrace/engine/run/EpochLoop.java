@@ -403,11 +403,16 @@ public final class EpochLoop implements AutoCloseable {
         if (catchUp.isInSight() && isWhole && lasting != null && phase == Phase.RUNNING && !isWarmUp()) {
             committer.caughtUp();
         }
-        if (!taken.allFinished()) {
+        if (!taken.allFinished() || awaitsClock()) {
             return nextPhase();
         }
         cuts.endInput();
         return switchover != null && switchover.isPending() ? nextPhase() : Phase.ENDED;
+    }
+
+    /** A server keeps a view up to date after its input has ended, for as long as the clock will change its rows. */
+    private boolean awaitsClock() {
+        return settings.alignment() != null && graph.followsClock() && dataflow.nextTimerMillis() != Long.MAX_VALUE;
     }
 
     /**

@@ -11,6 +11,7 @@ import io.millrace.operators.join.JoinOperator;
 import io.millrace.operators.lateral.CorrelateOperator;
 import io.millrace.operators.rank.RankOperator;
 import io.millrace.plan.Calc;
+import io.millrace.plan.ClockColumns;
 import io.millrace.plan.Correlate;
 import io.millrace.plan.Exchange;
 import io.millrace.plan.GroupAggregate;
@@ -143,7 +144,7 @@ final class LoopPlan {
             throw refusal("an OVER window");
         } else if (node instanceof Recursion || node instanceof WorkingTable) {
             throw refusal("another recursion");
-        } else if (node instanceof TemporalFilter) {
+        } else if (node instanceof TemporalFilter || node instanceof ClockColumns) {
             throw refusal("a condition on the clock");
         }
         throw refusal(node.header().type().replace("stream-exec-", "").replace('-', ' '));

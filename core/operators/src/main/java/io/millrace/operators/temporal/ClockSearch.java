@@ -16,6 +16,8 @@ import io.millrace.plan.expression.FunctionIdentifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.BigIntType;
@@ -32,7 +34,7 @@ final class ClockSearch implements AutoCloseable {
     static final long NEVER = Long.MAX_VALUE;
 
     /** The start of the year 2200. What has not changed by then, such as a row that is valid until 9999-12-31, never does. */
-    private static final long HORIZON_MILLIS = 7_258_118_400_000L;
+    static final long HORIZON_MILLIS = 7_258_118_400_000L;
 
     private static final long FIRST_STEP_MILLIS = 1 << 16;
     /** Small, because a trial far beyond the change could overflow a difference in seconds. */
@@ -42,7 +44,7 @@ final class ClockSearch implements AutoCloseable {
     private static final List<String> CONDITIONS = List.of("AND", "OR", "NOT", "<", "<=", ">", ">=");
 
     /** The conditions read the clock from columns. */
-    private record Evaluation(Consumer<FailedRow> failures) implements EvaluationContext {
+    record Evaluation(Consumer<FailedRow> failures) implements EvaluationContext {
         private static final EvaluationContext NO_CLOCK = EvaluationContext.of(0, NO_WATERMARK);
 
         @Override
@@ -87,7 +89,7 @@ final class ClockSearch implements AutoCloseable {
     }
 
     /** {@code TIMESTAMPDIFF} is an {@code INT}, which holds only 68 years in seconds. Where it is just compared, it becomes a {@code BIGINT}. */
-    private static Expression widened(Expression expression) {
+    static Expression widened(Expression expression) {
         if (!(expression instanceof Call call)) {
             return expression;
         }
@@ -118,8 +120,11 @@ final class ClockSearch implements AutoCloseable {
                 .filter(row -> values[row] != finalValue)
                 .toArray();
         if (pending.length > 0) {
-            long[] found =
-                    search(pending.length == batch.size() ? batch : batch.gather(pending, pending.length), nowMillis);
+            Batch rows = pending.length == batch.size() ? batch : batch.gather(pending, pending.length);
+            long[] found = search(rows.size(), nowMillis, HORIZON_MILLIS, trial -> {
+                boolean[] reached = evaluate(rows, trial, failure -> {});
+                return row -> reached[row] == finalValue;
+            });
             for (int i = 0; i < pending.length; i++) {
                 times[pending[i]] = found[i];
             }
@@ -127,37 +132,41 @@ final class ClockSearch implements AutoCloseable {
         return times;
     }
 
-    /** The condition has not changed at {@code low}, and has at {@code high}. */
-    private long[] search(Batch batch, long nowMillis) {
-        int size = batch.size();
+    /**
+     * By row: the first time up to a limit at which it has changed, or {@link #NEVER}. It has not changed at {@code low}, and has at {@code high}.
+     *
+     * @param changes for a time of each row, which rows have changed by then
+     */
+    static long[] search(int size, long nowMillis, long limitMillis, Function<long[], IntPredicate> changes) {
         long[] low = new long[size];
         long[] high = new long[size];
         long[] trial = new long[size];
         Arrays.fill(low, nowMillis);
         Arrays.fill(high, NEVER);
         long step = FIRST_STEP_MILLIS;
-        boolean isOpen = nowMillis < HORIZON_MILLIS;
+        boolean isOpen = nowMillis < limitMillis;
         while (isOpen) {
-            long ahead = Math.min(HORIZON_MILLIS, nowMillis + step);
+            long ahead = Math.min(limitMillis, nowMillis + step);
             for (int row = 0; row < size; row++) {
                 trial[row] = high[row] == NEVER ? ahead : low[row] + (high[row] - low[row]) / 2;
             }
-            boolean[] values = evaluate(batch, trial, failure -> {});
+            IntPredicate hasChanged = changes.apply(trial);
             isOpen = false;
             for (int row = 0; row < size; row++) {
-                if (values[row] == finalValue) {
+                if (hasChanged.test(row)) {
                     high[row] = trial[row];
                 } else {
                     low[row] = trial[row];
                 }
-                isOpen |= high[row] == NEVER ? ahead < HORIZON_MILLIS : high[row] - low[row] > 1;
+                isOpen |= high[row] == NEVER ? ahead < limitMillis : high[row] - low[row] > 1;
             }
             step = Math.min(HORIZON_MILLIS, step * STEP_FACTOR);
         }
         return high;
     }
 
-    private boolean[] evaluate(Batch batch, long[] clockMillis, Consumer<FailedRow> failures) {
+    /** The rows with a time for each, in the two columns that expressions read. */
+    static Batch withClock(Batch batch, long[] clockMillis) {
         int size = batch.size();
         long[] seconds = new long[size];
         for (int row = 0; row < size; row++) {
@@ -166,7 +175,12 @@ final class ClockSearch implements AutoCloseable {
         Column[] columns = Arrays.copyOf(batch.columns(), batch.columnCount() + 2);
         columns[batch.columnCount()] = new LongColumn(clockMillis, null, size);
         columns[batch.columnCount() + 1] = new LongColumn(seconds, null, size);
-        Batch result = condition.apply(batch.withColumns(columns), new Evaluation(failures));
+        return batch.withColumns(columns);
+    }
+
+    private boolean[] evaluate(Batch batch, long[] clockMillis, Consumer<FailedRow> failures) {
+        int size = batch.size();
+        Batch result = condition.apply(withClock(batch, clockMillis), new Evaluation(failures));
         if (result != null && result.size() == size) {
             return ((BooleanColumn) result.column(0)).values();
         }

@@ -7,8 +7,6 @@ import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.ExpandNode;
 import io.millrace.optimizer.logical.Keys;
-import io.millrace.optimizer.logical.LogicalNode;
-import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.plan.Expand;
 import io.millrace.plan.GlobalGroupAggregate;
 import io.millrace.plan.GroupAggregate;
@@ -31,7 +29,7 @@ final class Aggregates {
     }
 
     RowStream expand(ExpandNode node, Goal goal) {
-        RowStream input = arguments(node.input(), goal);
+        RowStream input = lowering.lower(node.input(), goal);
         List<Expression> passed = map(input.columns(), Column::reference);
         List<List<Expression>> copies = map(
                 node.copies(),
@@ -53,15 +51,9 @@ final class Aggregates {
                         header -> new Expand(header, copies));
     }
 
-    private RowStream arguments(LogicalNode input, Goal goal) {
-        return goal == Goal.MAINTAINED && input instanceof ProjectNode project
-                ? new ClockFilters(lowering).arguments(project)
-                : lowering.lower(input, goal);
-    }
-
     RowStream group(AggregateNode node, Goal goal) {
         AggregateInput input =
-                AggregateInput.of(lowering, arguments(node.input(), goal), node.keys(), node.calls(), List.of());
+                AggregateInput.of(lowering, lowering.lower(node.input(), goal), node.keys(), node.calls(), List.of());
         boolean changes = !input.rows().traits().isInsertOnly();
         List<Boolean> retracts = map(input.calls(), call -> changes && !keepsExtreme(call, input));
         List<Column> columns = concat(input.keys(), input.results());

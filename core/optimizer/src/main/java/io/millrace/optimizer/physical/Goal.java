@@ -4,7 +4,9 @@ package io.millrace.optimizer.physical;
 enum Goal {
     /** Conditions on the clock are evaluated once, when a row arrives. */
     PLAIN,
-    /** Conditions on the clock add and retract rows as time passes. */
+    /** Conditions on the clock add and retract rows as time passes. A value is computed once, when its row arrives. */
+    FILTERED,
+    /** Values that depend on the clock are updated too. */
     MAINTAINED,
     /** Only inserts, if waiting for the watermark achieves that. */
     APPEND_ONLY,
@@ -13,7 +15,11 @@ enum Goal {
 
     /** For the inputs of an operator that takes all changes. */
     Goal belowState() {
-        return this == MAINTAINED ? this : PLAIN;
+        return filtersByClock() ? this : PLAIN;
+    }
+
+    boolean filtersByClock() {
+        return this == FILTERED || this == MAINTAINED;
     }
 
     /** For the inputs of an operator that has no state, but can drop or add rows. */

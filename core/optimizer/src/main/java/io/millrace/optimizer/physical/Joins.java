@@ -111,7 +111,7 @@ final class Joins {
                 conjuncts(node.condition()),
                 test -> node.type() == JoinType.INNER
                         && (lowering.context.effects().hasAsyncCall(test)
-                                || (goal == Goal.MAINTAINED
+                                || (goal.filtersByClock()
                                         && ClockConditions.of(test).isTemporal())));
         Expression condition = and(without(conjuncts(node.condition()), afterwards));
         Sides events = Sides.of(

@@ -7,6 +7,7 @@ import static io.millrace.optimizer.logical.Scalars.FALSE;
 import static io.millrace.optimizer.logical.Scalars.TRUE;
 import static io.millrace.optimizer.logical.Scalars.bigint;
 
+import io.millrace.optimizer.clock.ClockPlacement;
 import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.Effects;
@@ -86,7 +87,7 @@ public final class Lowering {
     RowStream lower(LogicalNode node, Goal goal) {
         try {
             return lowered.computeIfAbsent(node, key -> new EnumMap<>(Goal.class))
-                    .computeIfAbsent(goal, key -> choose(node, goal));
+                    .computeIfAbsent(goal, key -> goal == Goal.MAINTAINED ? maintained(node) : choose(node, goal));
         } catch (PlanningException e) {
             throw e.in(node, context);
         }
@@ -103,6 +104,13 @@ public final class Lowering {
         return ChangelogMode.all();
     }
 
+    private RowStream maintained(LogicalNode node) {
+        return new ClockPlacement(context)
+                .rewrite(node)
+                .map(rewritten -> calcs.select(lower(rewritten, Goal.MAINTAINED), node.columns(), node.columns()))
+                .orElseGet(() -> choose(node, Goal.MAINTAINED));
+    }
+
     private RowStream choose(LogicalNode node, Goal goal) {
         if (node instanceof ScanNode scan) {
             return new Scans(this).scan(scan, TRUE, Long.MAX_VALUE);
@@ -115,8 +123,8 @@ public final class Lowering {
         } else if (node instanceof SharedNode shared) {
             return calcs.project(lower(shared.definition().root(), goal), shared.assignments());
         } else if (node instanceof ProjectNode project) {
-            return goal == Goal.MAINTAINED
-                    ? new ClockFilters(this).project(project, List.of())
+            return goal.filtersByClock()
+                    ? new ClockFilters(this, goal).project(project)
                     : calcs.project(lower(project.input(), goal), project.assignments());
         } else if (node instanceof FilterNode filter) {
             return filter(filter, goal.belowFilter());
@@ -195,8 +203,8 @@ public final class Lowering {
     }
 
     RowStream filter(RowStream input, Expression condition, Goal goal) {
-        return goal == Goal.MAINTAINED
-                ? new ClockFilters(this).filter(input, condition)
+        return goal.filtersByClock()
+                ? new ClockFilters(this, goal).filter(input, condition)
                 : calcs.filter(input, condition);
     }
 

@@ -210,7 +210,9 @@ final class Sinks {
 
     private static RowStream input(InsertNode node, Lowering lowering) {
         InsertNode.Target target = node.target();
-        RowStream rows = Stream.of(target.isMaintained() ? Goal.MAINTAINED : Goal.PLAIN, Goal.APPEND_ONLY)
+        RowStream rows = Stream.of(
+                        target.isMaintained() ? ClockFilters.goalOf(node.input(), lowering) : Goal.PLAIN,
+                        Goal.APPEND_ONLY)
                 .map(goal -> lowering.lower(node.input(), goal))
                 .filter(each -> takes(target, each.traits()))
                 .findFirst()

@@ -1,6 +1,7 @@
 package io.millrace.plan.changelog;
 
 import io.millrace.plan.ChangelogNormalize;
+import io.millrace.plan.ClockColumns;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.DropUpdateBefore;
 import io.millrace.plan.GlobalGroupAggregate;
@@ -89,6 +90,8 @@ public final class ChangesOfNodes {
             return new Changes(false, true, true);
         } else if (node instanceof TemporalFilter) {
             return new Changes(input(node, 0).updates(), true, true);
+        } else if (node instanceof ClockColumns) {
+            return Changes.all(true);
         } else if (isInsertOnly(node)) {
             return Changes.INSERTS;
         }
@@ -142,6 +145,7 @@ public final class ChangesOfNodes {
                 || node instanceof RowOrdinals
                 || node instanceof Recursion
                 || node instanceof TemporalFilter
+                || node instanceof ClockColumns
                 || node instanceof ProcessTableFunction);
     }
 

@@ -61,6 +61,28 @@ public record ClockConditions(List<Expression> others, List<Expression> rising, 
         return split;
     }
 
+    /** Whether a value only rises or only falls as the clock advances. */
+    public static boolean isMonotonic(Expression value) {
+        Trend trend = trend(value);
+        return trend == Trend.UP || trend == Trend.DOWN;
+    }
+
+    /** The name of the kernel that an expression calls; empty for anything else. */
+    public static String kernelName(Expression value) {
+        return value instanceof Call call
+                ? Kernel.of(call.function())
+                        .map(kernel -> kernel.method().getName())
+                        .orElse("")
+                : "";
+    }
+
+    /** The text of a literal; empty for anything else. */
+    public static String textOf(Expression value) {
+        return value instanceof Literal literal && literal.value() != null
+                ? literal.value().toString()
+                : "";
+    }
+
     /** Whether any conjunct can be maintained as time passes. */
     public boolean isTemporal() {
         return !rising.isEmpty() || !falling.isEmpty();
@@ -159,6 +181,28 @@ public record ClockConditions(List<Expression> others, List<Expression> rising, 
     }
 
     private static Trend trendOfKernel(Call call) {
+        List<Expression> operands = call.operands();
+        return switch (kernelName(call)) {
+            case "numericDivide", "floatDivide", "numericMultiply" -> scaled(trend(operands.get(0)), operands.get(1));
+            case "intervalLength" -> trendOfField("epoch", operands.get(0));
+            case "intervalField" -> trendOfField(textOf(operands.get(0)), operands.get(1));
+            default -> trendOfArguments(call);
+        };
+    }
+
+    /** Only the largest field of an interval never starts again. */
+    private static Trend trendOfField(String field, Expression interval) {
+        String kernel = kernelName(interval);
+        if (kernel.equals("elapsed") && (field.equals("day") || field.equals("epoch"))) {
+            return trend(((Call) interval).operands().get(0));
+        } else if (kernel.equals("age") && field.equals("year")) {
+            List<Expression> times = ((Call) interval).operands();
+            return trend(times.get(0)).and(trend(times.get(1)).reversed());
+        }
+        return Trend.UNKNOWN;
+    }
+
+    private static Trend trendOfArguments(Call call) {
         Kernel kernel = Kernel.of(call.function()).orElse(null);
         Trend all = kernel == null ? Trend.UNKNOWN : Trend.CONSTANT;
         for (int i = 0; kernel != null && i < call.operands().size(); i++) {

@@ -3,6 +3,7 @@ package io.millrace.plan.changelog;
 import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.Calc;
 import io.millrace.plan.ChangelogNormalize;
+import io.millrace.plan.ClockColumns;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.DeltaJoin;
 import io.millrace.plan.DropUpdateBefore;
@@ -207,6 +208,7 @@ public final class UniqueKeys {
                 || node instanceof OverAggregate
                 || node instanceof TemporalJoin
                 || node instanceof TemporalFilter
+                || node instanceof ClockColumns
                 || node instanceof TemporalSort
                 || node instanceof Sort
                 || node instanceof WindowRank

@@ -3,6 +3,7 @@ package io.millrace.plan.json;
 import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.Calc;
 import io.millrace.plan.ChangelogNormalize;
+import io.millrace.plan.ClockColumns;
 import io.millrace.plan.Correlate;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.DropUpdateBefore;
@@ -245,6 +246,7 @@ final class NodeReader {
             case "stream-exec-sink_1", "stream-exec-sink_2" -> sink(header, json);
             case "temporal-filter_1" ->
                 new TemporalFilter(header, expression(json, "begins"), expression(json, "lasts"));
+            case "millrace-clock-columns_1" -> new ClockColumns(header, expressionList(json, "steps"));
             case "millrace-recursion_1" ->
                 new Recursion(header, json.get("name").text(), json.bool("keepsDuplicates"), json.integers("columns"));
             case "millrace-working-table_1" ->

@@ -5,6 +5,7 @@ import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.AsyncCorrelate;
 import io.millrace.plan.Calc;
 import io.millrace.plan.ChangelogNormalize;
+import io.millrace.plan.ClockColumns;
 import io.millrace.plan.Correlate;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.DropUpdateBefore;
@@ -120,6 +121,8 @@ public final class PlanWriter {
                     .put("filterCondition", it.filterCondition());
         } else if (node instanceof TemporalFilter it) {
             return json.put("begins", it.begins()).put("lasts", it.lasts());
+        } else if (node instanceof ClockColumns it) {
+            return json.put("steps", it.steps());
         } else if (node instanceof Recursion it) {
             return json.put("name", it.table())
                     .put("keepsDuplicates", it.keepsDuplicates())

@@ -1,8 +1,11 @@
 package io.millrace.plan.postgres;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -81,6 +84,83 @@ public final class ArrayKernels {
             }
         }
         return Integer.compare(left.size(), right.size());
+    }
+
+    /** How many of some ascending thresholds a value has reached. */
+    public static int arrayBucket(Object value, List<?> thresholds) {
+        NumberKernels.require(
+                thresholds.stream().allMatch(Objects::nonNull), "thresholds array must not contain NULLs");
+        int low = 0;
+        int high = thresholds.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (compare(value, thresholds.get(middle)) < 0) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
+    }
+
+    /** A text that sorts as the array does. */
+    public static String arraySortKey(List<?> array) {
+        StringBuilder key = new StringBuilder();
+        for (Object element : array) {
+            key.append(element == null ? "n" : "e" + elementKey(element));
+        }
+        return key.toString();
+    }
+
+    /** None is the beginning of another. */
+    private static String elementKey(Object element) {
+        HexFormat hex = HexFormat.of();
+        if (element instanceof String text) {
+            return hex.formatHex(text.getBytes(StandardCharsets.UTF_8)) + " ";
+        } else if (element instanceof byte[] bytes) {
+            return hex.formatHex(bytes) + " ";
+        } else if (element instanceof BigDecimal number) {
+            // The elements of a column have one scale, and at most 38 digits.
+            return number.unscaledValue()
+                    .add(BigInteger.TEN.pow(38).shiftLeft(1))
+                    .toString();
+        } else if (element instanceof Double || element instanceof Float) {
+            long bits = Double.doubleToLongBits(((Number) element).doubleValue() + 0.0);
+            return hex.toHexDigits(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE);
+        }
+        return element instanceof Number number
+                ? hex.toHexDigits(number.longValue() ^ Long.MIN_VALUE)
+                : element.toString();
+    }
+
+    @AcceptsNull
+    public static List<?> matrixRow(@Nullable List<?> row) {
+        if (row == null) {
+            throw new IllegalArgumentException("a row of an array of two dimensions cannot be NULL");
+        }
+        return row;
+    }
+
+    public static List<?> matrixElements(List<List<?>> rows) {
+        List<@Nullable Object> elements = new ArrayList<>();
+        rows.forEach(elements::addAll);
+        return elements;
+    }
+
+    public static @Nullable Integer matrixLength(List<List<?>> rows, int dimension) {
+        return rows.isEmpty() || rows.get(0).isEmpty()
+                ? null
+                : dimension == 2 ? Integer.valueOf(rows.get(0).size()) : arrayLength(rows, dimension);
+    }
+
+    /** @param type that of a row */
+    public static String matrixText(List<List<?>> rows, String type, String zone, boolean isJson) {
+        StringJoiner text = isJson ? new StringJoiner(",", "[", "]") : new StringJoiner(",", "{", "}");
+        rows.stream()
+                .filter(row -> !row.isEmpty())
+                .forEach(row -> text.add(
+                        isJson ? JsonKernels.toJson(row, type, zone) : ConversionKernels.printValue(row, type, zone)));
+        return text.toString();
     }
 
     /** {@code value operator ANY (array)}, or {@code ALL}. */

@@ -116,6 +116,12 @@ public record Kernel(Method method, LogicalType resultType) {
                     "numericCeil",
                     "numericRound",
                     "floatToInteger",
+                    "floatValue",
+                    "floatFloor",
+                    "floatCeil",
+                    "floatRound",
+                    "floatTrunc",
+                    "numericTrunc",
                     "floatSortKey",
                     "timestampAddInterval" -> argument == 0 ? 1 : 0;
             case "dateTrunc", "dateTruncZoned", "dateBin" -> argument == 1 ? 1 : 0;

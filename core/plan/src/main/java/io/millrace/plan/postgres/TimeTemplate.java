@@ -84,6 +84,25 @@ public final class TimeTemplate {
         return CACHE.computeIfAbsent(template, TimeTemplate::new);
     }
 
+    /** The unit of {@code date_trunc} within which the text of a timestamp stays the same. */
+    public String finestUnit() {
+        return Stream.of("microsecond", "minute", "hour", "day", "month")
+                .filter(unit ->
+                        parts.stream().anyMatch(part -> unitOf(part.field).equals(unit)))
+                .findFirst()
+                .orElse("month");
+    }
+
+    private static String unitOf(String field) {
+        return switch (field) {
+            case "", "MONTH", "MON", "MM", "Q", "YYYY", "YYY", "YY", "Y", "CC" -> "month";
+            case "DAY", "DY", "DDD", "DD", "D", "ID", "IW", "WW", "W", "IYYY", "IYY", "IY", "I" -> "day";
+            case "HH24", "HH12", "HH", "AM", "PM" -> "hour";
+            case "MI", "OF", "TZH", "TZM" -> "minute";
+            default -> "microsecond";
+        };
+    }
+
     /** In another notation. A field is given as it is written, such as {@code FMDDth}. */
     public String translated(UnaryOperator<String> text, UnaryOperator<String> field) {
         return parts.stream()
@@ -191,7 +210,8 @@ public final class TimeTemplate {
     void requireReadable() {
         for (Part part : parts) {
             if (!part.suffix.isEmpty()
-                    || !part.field.matches("|YYYY|YY|MM|DD|HH24|HH12|HH|MI|SS|MS|US|MONTH|MON|DAY|DY|AM|PM|TZH|TZM")) {
+                    || !part.field.matches(
+                            "|YYYY|YY|IYYY|IW|ID|DDD|MM|DD|HH24|HH12|HH|MI|SS|MS|US|MONTH|MON|DAY|DY|AM|PM|TZH|TZM")) {
                 throw unsupported(part.written + part.suffix);
             }
         }
@@ -223,11 +243,12 @@ public final class TimeTemplate {
                 require(hour >= 1 && hour <= 12);
                 hour = hour % 12 + 12 * get("PM", 0);
             }
-            require(hour < 24 && get("SS", 0) < 60 && fields.containsKey("YYYY"));
+            require(hour < 24 && get("SS", 0) < 60);
+            LocalDate date = date();
             long local = DateKernels.makeTimestamp(
-                            get("YYYY", 1),
-                            Math.max(1, get("MM", 1)),
-                            Math.max(1, get("DD", 1)),
+                            date.getYear(),
+                            date.getMonthValue(),
+                            date.getDayOfMonth(),
                             hour,
                             get("MI", 0),
                             get("SS", 0))
@@ -238,6 +259,27 @@ public final class TimeTemplate {
             return offsetSign == 0
                     ? DateKernels.toInstant(local, zone)
                     : local - offsetSign * (get("TZH", 0) * HOUR + get("TZM", 0) * MINUTE);
+        }
+
+        /** By the ISO week, by the day of the year, or by the month. */
+        private LocalDate date() {
+            boolean hasMonth = fields.containsKey("MM") || fields.containsKey("DD");
+            if (fields.containsKey("IYYY")) {
+                require(!hasMonth && !fields.containsKey("YYYY") && !fields.containsKey("DDD") && get("ID", 1) <= 7);
+                return get("IW", 0) == 0
+                        ? LocalDate.of(get("IYYY", 1), 1, 1)
+                        : LocalDate.of(get("IYYY", 1), 1, 4)
+                                .with(DayOfWeek.MONDAY)
+                                .plusWeeks(get("IW", 1) - 1L)
+                                .plusDays(Math.max(1, get("ID", 1)) - 1L);
+            }
+            require(fields.containsKey("YYYY")
+                    && !fields.containsKey("IW")
+                    && !fields.containsKey("ID")
+                    && !(hasMonth && fields.containsKey("DDD")));
+            return fields.containsKey("DDD")
+                    ? LocalDate.ofYearDay(get("YYYY", 1), Math.max(1, get("DDD", 1)))
+                    : LocalDate.of(get("YYYY", 1), Math.max(1, get("MM", 1)), Math.max(1, get("DD", 1)));
         }
 
         private void read(Part part, boolean isBeforeNumber) {

@@ -80,6 +80,14 @@ public final class PlanWarnings {
         return warnings;
     }
 
+    /** How many expressions of a plan read the clock only when a row arrives. */
+    public static long frozenClocks(Plan plan) {
+        return plan.nodes().stream()
+                .flatMap(node -> Stream.concat(conditions(node), values(node).stream()))
+                .filter(ClockConditions::readsClock)
+                .count();
+    }
+
     private void addClockUses(PlanNode node, String table, QueryText text, List<SqlWarning> warnings) {
         List<Expression> conditions = conditions(node)
                 .flatMap(condition -> ClockConditions.conjuncts(condition).stream())
@@ -107,9 +115,9 @@ public final class PlanWarnings {
                     function + " is evaluated once for each row here, so table '" + table
                             + "' does not follow it as time passes",
                     conditions.contains(expression)
-                            ? "Only a comparison such as ts > NOW() - INTERVAL '1' HOUR is maintained, and not before a"
+                            ? "A comparison such as ts > NOW() - INTERVAL '1' HOUR is maintained, but not before a"
                                     + " window, or a lookup, interval or temporal join: filter in a table that reads this one."
-                            : "Compute the value in the query that reads the table.",
+                            : "Compute the value in the query that reads the table, or in a plain view.",
                     table));
         }
     }

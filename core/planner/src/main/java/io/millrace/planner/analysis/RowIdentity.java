@@ -2,6 +2,7 @@ package io.millrace.planner.analysis;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.plan.Calc;
+import io.millrace.plan.ClockColumns;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Sink;
@@ -52,7 +53,7 @@ public record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilte
             Plan plan, String trialJson, List<Integer> declaredKey, SqlStatement statement, PlanAnalysis analysis) {
         Sink sink = (Sink) plan.roots().get(0);
         boolean isTemporal = plan.isFinal()
-                ? plan.nodes().stream().anyMatch(TemporalFilter.class::isInstance)
+                ? plan.nodes().stream().anyMatch(node -> node instanceof TemporalFilter || node instanceof ClockColumns)
                 : TemporalFilters.applyTo(plan, sink);
         UniqueKeys keys = new UniqueKeys(plan);
         List<Integer> claimed = Objects.requireNonNullElse(sink.inputUpsertKey(), List.of());

@@ -477,14 +477,16 @@ public final class ProjectCatalog {
                     .filter(known -> known.statements().contains(statement))
                     .isEmpty();
         }
-        // A view over another pipeline's table may be meant for other files; keeping it could close a cycle.
+        // A view or function over another pipeline's table may be meant for other files; keeping it could close a
+        // cycle.
         ScriptBuilder alone = new ScriptBuilder(definitions, pipeline.statements());
         try {
             alone.add(statement);
         } catch (SqlError e) {
             return true;
         }
-        return statement.kind() != StatementKind.CREATE_VIEW || alone.upstream().isEmpty();
+        return (statement.kind() != StatementKind.CREATE_VIEW && statement.kind() != StatementKind.CREATE_FUNCTION)
+                || alone.upstream().isEmpty();
     }
 
     /** A name that seems undefined may be defined in a file that cannot be read, whose error is then the one to fix. */

@@ -9,6 +9,7 @@ import static io.millrace.optimizer.logical.Scalars.references;
 import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.Calc;
+import io.millrace.plan.ClockColumns;
 import io.millrace.plan.Exchange;
 import io.millrace.plan.Expand;
 import io.millrace.plan.GroupAggregate;
@@ -39,6 +40,7 @@ import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.WindowSpec;
 import io.millrace.plan.spec.WindowingStrategy;
+import io.millrace.planner.analysis.PlanWarnings;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -96,6 +98,10 @@ public final class StoredFaults {
                                 .anyMatch(it -> it.windowing() instanceof WindowingStrategy.TimeAttribute
                                         && it.windowing().window() instanceof WindowSpec.Session);
             case BACKTRACKING -> all(plan, Match.class).anyMatch(PatternFaults::canBacktrack);
+            case FROZEN_CLOCK ->
+                PlanWarnings.frozenClocks(plan) > 0
+                        && (all(fresh, ClockColumns.class).findAny().isPresent()
+                                || PlanWarnings.frozenClocks(fresh) == 0);
             case PREVIOUS_ROW -> stepsBack(plan) < stepsBack(fresh);
         };
     }

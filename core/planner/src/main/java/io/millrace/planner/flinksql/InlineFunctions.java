@@ -26,8 +26,8 @@ public final class InlineFunctions {
     private final TableEnvironmentInternal flink;
     private final Map<String, InlineFunction> byName = new HashMap<>();
 
-    /** For each function that only row policies can call, the error of any other caller. */
-    private final Map<String, SqlError> ofPolicies = new HashMap<>();
+    /** For each function that only PostgreSQL's dialect can call, the error of a caller in Flink's. */
+    private final Map<String, SqlError> unavailable = new HashMap<>();
 
     public InlineFunctions(TableEnvironmentInternal flink) {
         this.flink = flink;
@@ -60,37 +60,26 @@ public final class InlineFunctions {
         return Map.copyOf(byName);
     }
 
-    public Map<String, SqlError> ofPolicies() {
-        return Map.copyOf(ofPolicies);
-    }
-
-    public void addOfPolicies(SqlStatement definition, SqlError error) {
+    public void addUnavailable(SqlStatement definition, SqlError error) {
         String name = definition.definedName().orElseThrow().toLowerCase(Locale.ROOT);
         byName.remove(name);
-        ofPolicies.put(name, error);
+        unavailable.put(name, error);
     }
 
-    Optional<InlineFunction> find(String name) {
+    public Optional<InlineFunction> find(String name) {
         return Optional.ofNullable(byName.get(name.toLowerCase(Locale.ROOT)));
     }
 
     /** Returns whether there was such a function. */
     public boolean drop(String name) {
         String key = name.toLowerCase(Locale.ROOT);
-        return ofPolicies.remove(key) != null || byName.remove(key) != null;
+        return unavailable.remove(key) != null || byName.remove(key) != null;
     }
 
-    public void add(SqlStatement definition, InlineFunction function) {
-        if (find(function.name()).isEmpty() || definition.hasLeading("REPLACE")) {
-            ofPolicies.remove(function.name().toLowerCase(Locale.ROOT));
-            byName.put(function.name().toLowerCase(Locale.ROOT), function);
-        } else if (!definition.hasLeading("IF")) {
-            throw SqlError.in(
-                    definition,
-                    definition.definedPath().orElseThrow().last(),
-                    "Function '" + function.name() + "' is defined twice",
-                    "Functions cannot be overloaded: give each its own name.");
-        }
+    /** It replaces one of its name. */
+    public void add(InlineFunction function) {
+        unavailable.remove(function.name().toLowerCase(Locale.ROOT));
+        byName.put(function.name().toLowerCase(Locale.ROOT), function);
     }
 
     /** Reads a definition in Flink's dialect, and has Flink validate its expression at its place. */
@@ -181,7 +170,7 @@ public final class InlineFunctions {
     /** The statement with the expression of each function in place of its call. */
     public SqlStatement expand(SqlStatement given) {
         SqlStatement statement = given;
-        for (int at = given.tokens().size() - 2; at > 0 && !byName.isEmpty(); at--) {
+        for (int at = given.tokens().size() - 2; at > 0 && !(byName.isEmpty() && unavailable.isEmpty()); at--) {
             List<SqlToken> tokens = statement.tokens();
             SqlToken before = tokens.get(at - 1);
             boolean isCall = tokens.get(at).isIdentifier()
@@ -190,6 +179,10 @@ public final class InlineFunctions {
                     && !before.isSymbol(")")
                     && BEFORE_TABLE.stream().noneMatch(before::isWord)
                     && (!before.isWord("AS") || given.kind() == StatementKind.CREATE_TABLE);
+            SqlError error = isCall ? unavailable.get(tokens.get(at).value().toLowerCase(Locale.ROOT)) : null;
+            if (error != null) {
+                throw error;
+            }
             InlineFunction function = isCall ? find(tokens.get(at).value()).orElse(null) : null;
             if (function != null && close(tokens, at + 1) < tokens.size()) {
                 statement = expand(statement, at, function);

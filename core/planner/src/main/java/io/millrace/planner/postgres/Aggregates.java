@@ -23,6 +23,7 @@ import io.millrace.planner.postgres.value.GenericFunctions;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
+import io.millrace.planner.postgres.value.Matrices;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
@@ -363,7 +364,7 @@ final class Aggregates {
                             casts.zoneFor(value.type())),
                     json);
         } else if (name.equals("array_agg")) {
-            return array(value);
+            return value.kind() == Kind.ARRAY && !modifiers.isDistinct() ? matrix(Matrices.row(value)) : array(value);
         }
         Value separator = casts.implicit(arguments.get(1), Kind.TEXT);
         if (!separator.isConstant()) {
@@ -376,10 +377,17 @@ final class Aggregates {
                 separator.isNull() ? Literals.text("") : separator);
     }
 
+    private Value matrix(Value row) {
+        Type type = Matrices.typeOf(row.type());
+        return order.isEmpty()
+                ? placed(unplaced("ARRAY_AGG", type, row), false)
+                : ordered("array_agg", type, List.of(row), order);
+    }
+
     /** With DISTINCT, PostgreSQL returns the values in ascending order. */
     private Value array(Value value) {
         if (value.kind() == Kind.ARRAY) {
-            throw Invalid.unsupported("An array of several dimensions", "Convert the inner arrays with to_jsonb.");
+            throw Invalid.unsupported("Collecting arrays in this way", "Convert the inner arrays with to_jsonb.");
         }
         Value sortKey = casts.hasSortKey(value.type()) && modifiers.isDistinct() ? casts.sortable(value) : value;
         List<Block.Order> keys = order.isEmpty() && modifiers.isDistinct() && Operators.isPlain(sortKey.kind())

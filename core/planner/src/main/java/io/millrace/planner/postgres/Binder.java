@@ -6,6 +6,7 @@ import static io.millrace.optimizer.logical.Lists.zip;
 import io.millrace.optimizer.logical.Place;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.Casts;
@@ -13,6 +14,7 @@ import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.GenericFunctions;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Literals;
+import io.millrace.planner.postgres.value.Obstacles;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.UserTypes;
@@ -60,9 +62,18 @@ public final class Binder {
         if (statement instanceof Statement.Insert insert) {
             return Invalid.at(insert.at(), () -> insert(insert));
         }
-        Block query = queries.resolved(statement.query());
-        return BoundQuery.of(
-                binding, statement instanceof Statement.CreateAs view ? view(view, query) : query, List.of());
+        Binding own =
+                statement instanceof Statement.CreateAs plain && !plain.isStored() ? binding.forView(plain) : binding;
+        Block query = new QueryBinder(own, Scope.EMPTY).resolved(statement.query());
+        return BoundQuery.of(own, statement instanceof Statement.CreateAs view ? view(view, query) : query, List.of());
+    }
+
+    /** All that keeps a statement from being bound, as far as one error does not hide another. */
+    public List<Refusal> obstacles(Statement.WithQuery statement) {
+        Obstacles obstacles = new Obstacles();
+        binding.obstacles = obstacles;
+        var unused = obstacles.ofTable(() -> bind(statement).written(), List::of);
+        return obstacles.found();
     }
 
     private static Block view(Statement.CreateAs view, Block query) {
@@ -84,9 +95,7 @@ public final class Binder {
                                 "Name columns of the query.");
             }
         }
-        if (!view.isStored() && !view.options().isEmpty()) {
-            throw view.at().error("A plain view has no options", "Remove them, or create a materialized view.");
-        } else if (names.isEmpty()) {
+        if (names.isEmpty()) {
             throw view.at().unsupported("A view without columns", null);
         }
         return block;

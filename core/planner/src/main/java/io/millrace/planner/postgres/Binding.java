@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.append;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.optimizer.logical.Scalars.anyNullable;
@@ -19,18 +20,22 @@ import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.postgres.catalog.SqlFunction;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.GenericFunctions;
 import io.millrace.planner.postgres.value.Invalid;
+import io.millrace.planner.postgres.value.Obstacles;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Overload;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
+import io.millrace.planner.postgres.value.ViewSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.Collection;
@@ -39,9 +44,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -57,15 +64,29 @@ final class Binding {
 
     final PlanningContext context;
     /** The {@linkplain Scope.Table markers} that expressions read. */
-    final Set<Value> readMarkers = new HashSet<>();
+    final Set<Value> readMarkers;
     /** By the expression that has replaced the call. */
-    final Map<Expression, InlineCall> inlineCalls = new HashMap<>();
+    final Map<Expression, InlineCall> inlineCalls;
 
     /** By the id of the placeholder. */
-    private final Map<Integer, Deferred> subqueries = new HashMap<>();
+    private final Map<Integer, Deferred> subqueries;
 
     private final Map<Span, Integer> recursions = new HashMap<>();
     private final Function<Span, Place> places;
+
+    private final ViewSettings settings;
+
+    /** The functions whose bodies it binds, outermost first. */
+    final List<SqlFunction> callers;
+
+    /** Tells the recursions of several calls of one function apart. */
+    private final String callPath;
+
+    private int calls;
+
+    /** Null unless the binder goes on after an error. */
+    @Nullable
+    Obstacles obstacles;
 
     private record Deferred(Rows.Subquery subquery, Supplier<Rows.Subquery> binder) {}
 
@@ -81,15 +102,37 @@ final class Binding {
     }
 
     Binding(Catalog catalog, ZoneId zone, Function<Span, Place> places) {
-        this(catalog, zone, places, null);
+        this(catalog, settingsOf(catalog, zone), places, null, null, null);
     }
 
-    private Binding(Catalog catalog, ZoneId zone, Function<Span, Place> places, @Nullable ReadInputs inputs) {
+    private static ViewSettings settingsOf(Catalog catalog, ZoneId zone) {
+        return new ViewSettings(zone, Map.of(), catalog.context().settings().toMap());
+    }
+
+    /** @param caller for the body of a function, the binding of its call */
+    private Binding(
+            Catalog catalog,
+            ViewSettings settings,
+            Function<Span, Place> places,
+            @Nullable ReadInputs inputs,
+            @Nullable Binding caller,
+            @Nullable SqlFunction function) {
+        this.settings = settings;
+        this.readMarkers = caller == null ? new HashSet<>() : caller.readMarkers;
+        this.inlineCalls = caller == null ? new HashMap<>() : caller.inlineCalls;
+        this.subqueries = caller == null ? new HashMap<>() : caller.subqueries;
+        this.callers = caller == null || function == null ? List.of() : append(caller.callers, function);
+        this.callPath = caller == null ? "" : caller.callPath + "/" + caller.calls++;
         this.inputs = inputs;
         this.places = places;
         this.catalog = catalog;
         this.context = catalog.context();
-        this.casts = new Casts(zone, catalog.types(), catalog::noteCorrection);
+        this.casts = new Casts(
+                settings.zone(),
+                function == null || function.schemas().isEmpty()
+                        ? catalog.types()
+                        : catalog.types().withSearchPath(function.schemas()),
+                catalog::noteCorrection);
         this.operators = new Operators(casts, inputs != null);
         this.generic = new GenericFunctions(casts, operators);
     }
@@ -127,13 +170,13 @@ final class Binding {
     /** Connects a recursion with its working table. It is the same for all copies of one table. */
     String recursionName(Query.CommonTable table, List<Type> types) {
         recursions.putIfAbsent(table.at(), recursions.size());
-        String identity = table.name() + " " + recursions.get(table.at()) + map(types, Type::sql);
+        String identity = table.name() + " " + recursions.get(table.at()) + map(types, Type::sql) + callPath;
         return Long.toHexString(UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
                 .getLeastSignificantBits());
     }
 
     Call javaCall(String name, List<Value> arguments) {
-        return catalog.javaFunction(name)
+        return javaFunction(name)
                 .flatMap(function -> function.call(function.parameters()
                         .map(types -> converted(name, types, arguments))
                         .orElseGet(() ->
@@ -177,12 +220,73 @@ final class Binding {
     }
 
     static Binding forRead(Catalog catalog, ReadInputs inputs) {
-        return new Binding(catalog, catalog.zone(), span -> cause -> cause, inputs);
+        return new Binding(catalog, settingsOf(catalog, catalog.zone()), span -> cause -> cause, inputs, null, null);
     }
 
-    /** For a view within a read. */
-    Binding forView(ZoneId zone) {
-        return new Binding(catalog, zone, places, Objects.requireNonNull(inputs).withoutArguments());
+    /** For the query of a plain view. Within a read, it has the time zone that it has in a pipeline. */
+    Binding forView(Statement.CreateAs view) {
+        ViewSettings around = isRead() ? settingsOf(catalog, ZoneId.systemDefault()) : settings;
+        Binding own = new Binding(
+                catalog,
+                Invalid.at(view.at(), () -> around.with(view.options())),
+                places,
+                inputs == null ? null : inputs.ofView(),
+                null,
+                null);
+        own.obstacles = obstacles;
+        return own;
+    }
+
+    /** For the body of a function. Its text is another statement's, so the errors of the optimizer are shown at the call. */
+    Binding forBody(SqlFunction function, Span call) {
+        return new Binding(
+                catalog,
+                settings,
+                span -> places.apply(call),
+                inputs == null ? null : inputs.withoutArguments(),
+                this,
+                function);
+    }
+
+    /** The catalog's name for one in the body of a function; the written one if it does not exist. */
+    private List<String> meaning(List<String> written, Predicate<String> exists) {
+        SqlFunction function = callers.isEmpty() ? null : callers.get(callers.size() - 1);
+        return function == null || function.schemas().isEmpty()
+                ? written
+                : function.meanings(written).stream()
+                        .filter(exists)
+                        .findFirst()
+                        .map(List::of)
+                        .orElse(written);
+    }
+
+    List<String> tablePath(List<String> written) {
+        return meaning(
+                written,
+                name -> catalog.expandedView(List.of(name)).isPresent()
+                        || catalog.table(List.of(name)).isPresent());
+    }
+
+    private String functionName(String written) {
+        return meaning(
+                        List.of(written),
+                        name -> !catalog.sqlFunctions(name, false).isEmpty()
+                                || catalog.inlineFunction(name).isPresent()
+                                || catalog.javaFunction(name).isPresent())
+                .get(0);
+    }
+
+    List<SqlFunction> sqlFunctions(String name) {
+        return catalog.sqlFunctions(functionName(name), callers.stream().anyMatch(SqlFunction::readsAsOwner));
+    }
+
+    /** Empty for a function whose body is bound instead. */
+    Optional<InlineFunction> inlineFunction(String name) {
+        return sqlFunctions(name).isEmpty() ? catalog.inlineFunction(functionName(name)) : Optional.empty();
+    }
+
+    Optional<Catalog.JavaFunction> javaFunction(String name) {
+        return catalog.javaFunction(functionName(name));
     }
 
     boolean isRead() {
@@ -195,10 +299,16 @@ final class Binding {
         return inputs == null ? null : inputs.parameter(name, casts);
     }
 
-    /** See {@link ReadInputs#call}. */
+    /** A call that depends on the session or on chance; null for any other. See {@link ReadInputs#call}. */
     @Nullable
-    Value ofRead(Expr.Call call, ExpressionBinder operands) {
-        return inputs == null ? null : inputs.call(call, this, operands);
+    Value ofSession(Expr.Call call, ExpressionBinder operands) {
+        return inputs == null || (inputs.isOfView() && call.name().equals("current_setting"))
+                ? settings.call(
+                        casts,
+                        call.name(),
+                        () -> operands.bind(call.arguments()),
+                        !call.arguments().isEmpty())
+                : inputs.call(call, this, operands);
     }
 
     /** See {@link ReadInputs#withConstants}. */
@@ -247,12 +357,11 @@ final class Binding {
     }
 
     boolean isSqlFunction(String name) {
-        return catalog.policyFunction(name, false).isPresent()
-                || catalog.inlineFunction(name).isPresent();
+        return !sqlFunctions(name).isEmpty() || inlineFunction(name).isPresent();
     }
 
     boolean isUserFunction(String name) {
-        return isSqlFunction(name) || catalog.javaFunction(name).isPresent();
+        return isSqlFunction(name) || javaFunction(name).isPresent();
     }
 
     /** The hint for an unknown name. */

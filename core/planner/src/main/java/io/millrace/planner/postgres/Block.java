@@ -10,6 +10,7 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.SubqueryBinder.KeySubqueries;
@@ -50,7 +51,9 @@ record Block(LogicalNode rows, List<Field> columns, List<Order> order, LostOrder
 
     /** What a query that reads this one cannot rely on. */
     LostOrder lostOrder() {
-        return order.isEmpty() ? inherited : LostOrder.SORTED;
+        return order.isEmpty()
+                ? inherited
+                : rows instanceof TopNNode top && !top.partition().isEmpty() ? LostOrder.PICKED : LostOrder.SORTED;
     }
 
     Block withRows(LogicalNode others) {

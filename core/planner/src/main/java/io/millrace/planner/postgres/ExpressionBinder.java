@@ -22,7 +22,10 @@ import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
+import io.millrace.planner.postgres.value.Matrices;
+import io.millrace.planner.postgres.value.Obstacles;
 import io.millrace.planner.postgres.value.Operators;
+import io.millrace.planner.postgres.value.SpecialArguments;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
@@ -88,6 +91,16 @@ final class ExpressionBinder {
     }
 
     Value bind(Expr expr) {
+        Obstacles obstacles = binding.obstacles;
+        return obstacles == null
+                ? bound(expr)
+                : obstacles.ofExpression(
+                        expr,
+                        () -> bound(expr),
+                        new ExpressionBinder(binding, scope.ungrouped(), clause, selectList)::bind);
+    }
+
+    private Value bound(Expr expr) {
         return Invalid.at(expr.at(), () -> {
             casts.differences().enter(expr.at());
             Value key = groupKey(expr);
@@ -162,6 +175,12 @@ final class ExpressionBinder {
                 List<Value> left =
                         ofKeys(binding, scope, clause, selectList, known).operands(test);
                 return known.bind(rows, test.symbol(), left, () -> subqueries.quantified(test, left, rows.query()));
+            } else if (expr instanceof Expr.Call call
+                    && !binding.sqlFunctions(call.name()).isEmpty()) {
+                return SqlCall.of(binding, scope, ofKeys(binding, scope, clause, selectList, known), call)
+                        .filter(inSql -> !inSql.returnsSet())
+                        .map(inSql -> known.bind(inSql))
+                        .orElse(null);
             }
             return expr instanceof Expr.Subquery subquery
                     ? known.bind(subquery, "", List.of(), () -> subqueries.value(subquery))
@@ -183,9 +202,8 @@ final class ExpressionBinder {
 
     private boolean returnsSet(String function) {
         return SetFunctions.has(function)
-                || PolicyForms.FunctionCall.of(binding, scope, function)
-                        .filter(PolicyForms.FunctionCall::returnsSet)
-                        .isPresent();
+                || binding.sqlFunctions(function).stream()
+                        .anyMatch(each -> each.definition().query().returnsSet());
     }
 
     static boolean contains(Expr expr, Predicate<Expr> test) {
@@ -199,8 +217,7 @@ final class ExpressionBinder {
                 || binding.isSqlFunction(call.name())) {
             return false;
         }
-        return binding.catalog
-                .javaFunction(call.name())
+        return binding.javaFunction(call.name())
                 .map(function -> function.kind() == FunctionKind.AGGREGATE)
                 .orElse(Aggregates.has(call.name()) || call.name().equals("grouping"));
     }
@@ -253,6 +270,17 @@ final class ExpressionBinder {
         return binding.operators.quantified(test.symbol(), test.isAll(), left, bind(test.right()));
     }
 
+    /** PostgreSQL 9 stored {@code CURRENT_DATE} and its relatives as {@code 'now'::text::date}, and views keep that through upgrades. */
+    private boolean isClockAsText(Expr.Cast cast) {
+        return cast.value() instanceof Expr.Cast text
+                && text.value() instanceof Expr.Literal word
+                && word.isString()
+                && word.text().equals("now")
+                && casts.type(text.type()).kind() == Kind.TEXT
+                && List.of(Kind.DATE, Kind.TIMESTAMP, Kind.TIMESTAMPTZ)
+                        .contains(casts.type(cast.type()).kind());
+    }
+
     private Value cast(Expr.Cast cast) {
         if (cast.value() instanceof Expr.Operator array
                 && array.symbol().equals("array")
@@ -261,12 +289,18 @@ final class ExpressionBinder {
             return array.children().isEmpty()
                     ? Literals.of(List.of(), casts.type(cast.type()))
                     : casts.array(array.children().stream()
-                            .map(each -> casts.explicit(bind(each), element))
+                            .map(this::bind)
+                            .map(each -> casts.explicit(each, each.kind() == Kind.ARRAY ? cast.type() : element))
                             .toList());
         } else if (rows().isRow(cast.value()) && casts.type(cast.type()).kind() == Kind.TEXT) {
             return casts.explicit(rows().text(cast.value()), cast.type());
         }
-        Value value = casts.explicit(bind(cast.value()), cast.type());
+        Value value = casts.explicit(
+                bind(
+                        isClockAsText(cast)
+                                ? new Expr.Call(cast.at(), "now", List.of(), Expr.Modifiers.NONE)
+                                : cast.value()),
+                cast.type());
         for (TypeDefinition.Domain domain : binding.catalog.types().domains(cast.type())) {
             value = checked(value, domain);
         }
@@ -339,6 +373,17 @@ final class ExpressionBinder {
         if (Operators.COMPARISONS.contains(symbol) && children.stream().anyMatch(ExpressionBinder::isLogicalTime)) {
             return compareWithLogicalTime(symbol, children);
         }
+        if (symbol.equals("[]")
+                && children.get(0) instanceof Expr.Operator first
+                && first.symbol().equals("[]")) {
+            Value array = bind(first.children().get(0));
+            Value row = binding.operators.apply(
+                    symbol,
+                    List.of(
+                            Matrices.isMatrix(array) ? Matrices.rows(array) : array,
+                            bind(first.children().get(1))));
+            return binding.operators.apply(symbol, List.of(row, bind(children.get(1))));
+        }
         return binding.operators.apply(symbol, bind(children));
     }
 
@@ -368,25 +413,21 @@ final class ExpressionBinder {
         } else if (isAggregate(call)) {
             return grouped(call);
         }
-        PolicyForms.FunctionCall ofPolicy =
-                PolicyForms.FunctionCall.of(binding, scope, name).orElse(null);
-        if (ofPolicy != null && call.modifiers().equals(Expr.Modifiers.NONE)) {
-            Value result = ofPolicy.bind(bind(call.arguments()));
-            if (ofPolicy.returnsSet() && selectList == null) {
+        SqlCall inSql = SqlCall.of(binding, scope, this, call).orElse(null);
+        if (inSql != null) {
+            if (inSql.returnsSet() && selectList == null) {
                 throw new Invalid(
                         name + " returns rows, and is not allowed in " + clause, "Write (SELECT " + name + "(…)).");
             }
-            return ofPolicy.returnsSet() && selectList != null ? selectList.unnest(result) : result;
+            return inSql.returnsSet() && selectList != null ? selectList.unnest(inSql.value()) : inSql.value();
         }
-        InlineFunction inline = binding.catalog.inlineFunction(name).orElse(null);
-        FunctionKind kind = binding.catalog
-                .javaFunction(name)
-                .map(Catalog.JavaFunction::kind)
-                .orElse(null);
+        InlineFunction inline = binding.inlineFunction(name).orElse(null);
+        FunctionKind kind =
+                binding.javaFunction(name).map(Catalog.JavaFunction::kind).orElse(null);
         if (inline == null && kind == null) {
-            Value ofRead = call.modifiers().equals(Expr.Modifiers.NONE) ? binding.ofRead(call, this) : null;
-            if (ofRead != null) {
-                return ofRead;
+            Value ofSession = call.modifiers().equals(Expr.Modifiers.NONE) ? binding.ofSession(call, this) : null;
+            if (ofSession != null) {
+                return ofSession;
             }
             requireKnown(call);
         }
@@ -400,7 +441,7 @@ final class ExpressionBinder {
             return binding.inline(inline, binding.converted(inline.name(), inline.parameters(), arguments));
         } else if (kind != null) {
             if (kind != FunctionKind.SCALAR && kind != FunctionKind.ASYNC_SCALAR) {
-                throw TableFunctions.isInJava(binding.catalog, name)
+                throw TableFunctions.isInJava(binding, name)
                         ? new Invalid(
                                 name + " returns rows, and is not allowed in " + clause, "Call it in the FROM clause.")
                         : Invalid.unsupported("This kind of function in Java", "Call it in a view in Flink's dialect.");
@@ -511,7 +552,7 @@ final class ExpressionBinder {
                         .map(each -> rows().isRow(each) ? rows().identity(each) : bind(each))
                         .toList()
                 : rows().arguments(call.name(), call.arguments());
-        Value result = binding.catalog.javaFunction(call.name()).isEmpty()
+        Value result = binding.javaFunction(call.name()).isEmpty()
                 ? aggregates.call(call.name(), arguments)
                 : aggregates.java(binding.javaCall(call.name(), arguments));
         casts.differences().aggregated(call.name(), arguments, result);
@@ -526,8 +567,7 @@ final class ExpressionBinder {
         Windows windows = new Windows(casts, operands, window, selectList);
         Expr.Modifiers modifiers = call.modifiers();
         if (Aggregates.has(call.name())
-                || binding.catalog
-                        .javaFunction(call.name())
+                || binding.javaFunction(call.name())
                         .filter(function -> function.kind() == FunctionKind.AGGREGATE)
                         .isPresent()) {
             return operands.aggregate(call, windows::over);

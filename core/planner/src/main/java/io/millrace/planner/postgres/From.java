@@ -56,6 +56,10 @@ record From(
         return new From(others, tables, columns, lostOrder, Plain.TABLE);
     }
 
+    From unordered() {
+        return new From(rows, tables, columns, LostOrder.NONE, pairing);
+    }
+
     From withNames(List<Scope.Table> newTables, List<Field> newColumns) {
         return new From(rows, newTables, newColumns, lostOrder, pairing);
     }

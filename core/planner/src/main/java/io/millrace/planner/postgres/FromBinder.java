@@ -27,9 +27,9 @@ import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
+import io.millrace.planner.postgres.value.Obstacles;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -48,6 +48,7 @@ final class FromBinder {
     private final List<Block.Order> laterOrders = new ArrayList<>();
 
     private int items;
+    private boolean isOnlyItem;
 
     /** @param needsElementOrder whether the query uses {@link #elementOrder} */
     FromBinder(Binding binding, Scope outer, boolean needsElementOrder) {
@@ -59,15 +60,9 @@ final class FromBinder {
     }
 
     From bind(List<Source> sources) {
-        if (sources.size() == 1 && sources.get(0) instanceof Source.Derived only) {
-            Block block = renamed(
-                    new QueryBinder(binding, outer).resolved(only.query()).nestedInOrder(context),
-                    only.alias(),
-                    only.at());
-            subqueryOrder = block.order().stream()
-                    .map(key -> new Block.Order(key.value(), -1, key.isDescending(), key.isNullFirst()))
-                    .toList();
-            return From.of(Objects.requireNonNullElse(only.alias().name(), ""), block, List.of(), From.Plain.TABLE);
+        isOnlyItem = sources.size() == 1 && !(sources.get(0) instanceof Source.Join);
+        if (isOnlyItem && sources.get(0) instanceof Source.Derived only) {
+            return ordered(new QueryBinder(binding, outer).resolved(only.query()), "", only.alias(), only.at());
         }
         From all = From.NONE;
         for (Source source : sources) {
@@ -75,6 +70,14 @@ final class FromBinder {
             all = Invalid.at(source.at(), () -> before.plus(after(before, source, before)));
         }
         return all;
+    }
+
+    /** A query that is all of the clause keeps its order. */
+    private From ordered(Block query, String name, Source.Alias alias, Span at) {
+        Block block = renamed(query.nestedInOrder(context), alias, at);
+        subqueryOrder =
+                map(block.order(), key -> new Block.Order(key.value(), -1, key.isDescending(), key.isNullFirst()));
+        return From.of(Objects.requireNonNullElse(alias.name(), name), block, List.of(), From.Plain.TABLE);
     }
 
     /** The order in which an aggregate collects the rows. */
@@ -136,6 +139,13 @@ final class FromBinder {
     }
 
     private From item(Source source, From visible) {
+        Obstacles obstacles = binding.obstacles;
+        return obstacles == null
+                ? boundItem(source, visible)
+                : obstacles.ofTable(() -> boundItem(source, visible), () -> From.NONE);
+    }
+
+    private From boundItem(Source source, From visible) {
         items += source instanceof Source.Join ? 0 : 1;
         return binding.at(source.at(), () -> {
             if (source instanceof Source.Join join) {
@@ -179,17 +189,17 @@ final class FromBinder {
     }
 
     /** A table, a view or a query of a WITH clause. */
-    private Block relation(List<String> path, Span at) {
+    Block relation(List<String> path, Span at) {
         CommonTable common = outer.commonTable(path);
         if (common != null) {
             return common.read();
         }
         Statement.CreateAs view =
                 binding.catalog.expandedView(Binding.flinkPath(path)).orElse(null);
-        if (view != null) { // It has the time zone that it has in a pipeline.
+        if (view != null) {
             Block query = binding.catalog.inView(
                     Binding.flinkPath(path),
-                    () -> new QueryBinder(binding.forView(ZoneId.systemDefault()), Scope.EMPTY).resolved(view.query()));
+                    () -> new QueryBinder(binding.forView(view), Scope.EMPTY).resolved(view.query()));
             return query.withColumns(Field.renamed(query.columns(), view.columns(), at))
                     .nestedInOrder(context);
         }
@@ -203,7 +213,7 @@ final class FromBinder {
     }
 
     private From table(Source.Table source, From visible) {
-        List<String> path = source.path();
+        List<String> path = outer.commonTable(source.path()) == null ? binding.tablePath(source.path()) : source.path();
         Catalog.Table table = outer.commonTable(path) == null
                         && binding.catalog.expandedView(Binding.flinkPath(path)).isEmpty()
                 ? binding.table(path, source.at())
@@ -216,7 +226,8 @@ final class FromBinder {
         From.Pairing pairing =
                 time == null ? From.Plain.TABLE : new From.Versioned(join -> versioned(join, time, rows));
         return From.of(
-                Objects.requireNonNullElse(source.alias().name(), path.get(path.size() - 1)),
+                Objects.requireNonNullElse(
+                        source.alias().name(), source.path().get(source.path().size() - 1)),
                 renamed(rows, source.alias(), source.at()),
                 table == null
                         ? List.of()
@@ -258,7 +269,14 @@ final class FromBinder {
         Expr.Call call = source.call();
         String name = Objects.requireNonNullElse(source.alias().name(), call.name());
         ExpressionBinder expressions = expressions(visible, "the FROM clause");
-        if (TimeWindows.isCalled(binding, source)) {
+        Block inSql = SqlCall.of(binding, outer.inner(visible.tables(), visible.columns()), expressions, call)
+                .flatMap(function -> function.asTable(source, localName(name)))
+                .orElse(null);
+        if (inSql != null) {
+            return isOnlyItem
+                    ? ordered(inSql, name, source.alias(), source.at())
+                    : derived(inSql, name, source.alias(), source.at());
+        } else if (TimeWindows.isCalled(binding, source)) {
             if (call.arguments().isEmpty() || !(call.arguments().get(0) instanceof Expr.Name table)) {
                 throw new Invalid(
                         "The first argument of " + call.name() + " is the name of a table, a view or a WITH query",
@@ -269,14 +287,15 @@ final class FromBinder {
                     Field.nameOf(table),
                     source.alias(),
                     source.at());
-        } else if (SetFunctions.has(call.name()) || TableFunctions.isInJava(binding.catalog, call.name())) {
+        } else if (SetFunctions.has(call.name()) || TableFunctions.isInJava(binding, call.name())) {
             Block rows = SetFunctions.has(call.name())
                     ? elements(source, name, expressions)
                     : TableFunctions.inJava(binding, source, name, expressions);
             return From.of(name, renamed(rows, source.alias(), source.at()), List.of(), From.Plain.CALL);
         }
         Rows one = new Rows(binding, ValuesNode.ONE_ROW);
-        List<Field> value = List.of(new Field(name, one.resolve(binding.casts.resolved(expressions.bind(call)))));
+        List<Field> value =
+                List.of(new Field(localName(name), one.resolve(binding.casts.resolved(expressions.bind(call)))));
         return derived(
                 new Block(
                         one.node(),
@@ -286,6 +305,10 @@ final class FromBinder {
                 name,
                 source.alias(),
                 source.at());
+    }
+
+    private static String localName(String function) {
+        return function.substring(function.indexOf('.') + 1);
     }
 
     private Block elements(Source.Function source, String name, ExpressionBinder expressions) {

@@ -13,6 +13,7 @@ import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
+import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Operators;
@@ -55,7 +56,8 @@ final class JoinBinder {
         Expression condition = (asof == null ? condition(join, shared, left, right) : asof.condition()).expression();
         From first = padsLeft(type) ? left.padded(binding) : left;
         From second = type == JoinType.LEFT || type == JoinType.FULL ? right.padded(binding) : right;
-        From both = first.plus(second);
+        From both = first.plus(
+                type == JoinType.LEFT && second.lostOrder() == LostOrder.PICKED ? second.unordered() : second);
         List<Field> merged = map(shared, name -> {
             List<Value> pair = List.of(first.only(name), second.only(name));
             return new Field(

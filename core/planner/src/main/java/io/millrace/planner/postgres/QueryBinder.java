@@ -21,6 +21,7 @@ import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Invalid;
+import io.millrace.planner.postgres.value.Obstacles;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
@@ -54,6 +55,13 @@ final class QueryBinder {
 
     /** A column that is a literal may still lack its type. */
     Block bind(Query query) {
+        Obstacles obstacles = binding.obstacles;
+        return obstacles == null
+                ? bound(query)
+                : obstacles.ofTable(() -> bound(query), () -> new Block(ValuesNode.ONE_ROW, List.of()));
+    }
+
+    private Block bound(Query query) {
         return binding.at(query.at(), () -> {
             if (query instanceof Query.Select select) {
                 return new SelectBinder(binding, scope, select, List.of(), false).bind();
@@ -136,8 +144,9 @@ final class QueryBinder {
         Value value = Invalid.at(
                 expr.at(),
                 () -> casts.assigned(
-                        binding.withConstants(
-                                () -> new ExpressionBinder(binding, Scope.EMPTY, "LIMIT", null).bind(expr)),
+                        binding.withConstants(() -> new ExpressionBinder(
+                                        binding, binding.callers.isEmpty() ? Scope.EMPTY : scope, "LIMIT", null)
+                                .bind(expr)),
                         Type.INT8));
         Long count = (Long) value.value();
         if (!value.isConstant() || (count != null && (count < 0 || count > Integer.MAX_VALUE))) {

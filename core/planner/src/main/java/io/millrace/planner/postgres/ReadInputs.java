@@ -33,6 +33,7 @@ final class ReadInputs {
     private final boolean isGeneric;
     private final Set<Integer> constants = new HashSet<>();
     private boolean needsConstants;
+    private boolean isOfView;
 
     private record Signature(String operator, Kind result, List<List<Kind>> forms) {}
 
@@ -75,9 +76,22 @@ final class ReadInputs {
                 .forEach(name -> FUNCTIONS.put(name, new Signature(BoundRead.SESSION_CALL, result, forms)));
     }
 
-    /** For a view within the read. */
+    /** For a function within the read. */
     ReadInputs withoutArguments() {
-        return new ReadInputs(List.of(), isGeneric);
+        ReadInputs inner = new ReadInputs(List.of(), isGeneric);
+        inner.isOfView = isOfView;
+        return inner;
+    }
+
+    /** For a view within the read, which has settings of its own. */
+    ReadInputs ofView() {
+        ReadInputs inner = withoutArguments();
+        inner.isOfView = true;
+        return inner;
+    }
+
+    boolean isOfView() {
+        return isOfView;
     }
 
     /** The parameters whose values are a part of the plan. */

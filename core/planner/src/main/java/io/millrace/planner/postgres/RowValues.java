@@ -4,6 +4,7 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.planner.postgres.catalog.FunctionMatch;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
@@ -144,6 +145,15 @@ final class RowValues {
                 ? scope.resolve(new Expr.Name(field.at(), List.of(found.table().name(), field.name())))
                 : Field.named(
                         fields(field.value(), expressions::bind), new Expr.Name(field.at(), List.of(field.name())));
+    }
+
+    /** The row of a table as the argument of a function; null for any other expression. */
+    FunctionMatch.@Nullable Argument asArgument(String name, Expr expr) {
+        if (scope.wholeRow(expr) == null || !isRow(expr)) {
+            return null;
+        }
+        List<Field> fields = fields(expr, this::presence);
+        return new FunctionMatch.Argument(name, presence(expr), map(fields, Field::name), map(fields, Field::value));
     }
 
     /** A value that is NULL only where the row is. */

@@ -28,6 +28,10 @@ record Scope(
         @Nullable Groups grouping) {
     static final Scope EMPTY = new Scope(null, Map.of(), List.of(), List.of(), null);
 
+    /** Around the parameters of a function, which are constants to the aggregates in its body. */
+    static final Scope OF_FUNCTION =
+            new Scope(null, Map.of(), List.of(new Table("$function", List.of())), List.of(), null);
+
     /**
      * @param key the values of its primary key; empty if it has none
      * @param isValue whether it is a function of one column, for which its name also stands
@@ -95,9 +99,10 @@ record Scope(
     }
 
     private boolean hasAny(Set<Integer> ids) {
-        return tables.stream()
-                .flatMap(table -> table.columns.stream())
-                .anyMatch(column -> readsAny(column.value().expression(), ids));
+        return !OF_FUNCTION.equals(outer)
+                && tables.stream()
+                        .flatMap(table -> table.columns.stream())
+                        .anyMatch(column -> readsAny(column.value().expression(), ids));
     }
 
     boolean hasOuterRows() {

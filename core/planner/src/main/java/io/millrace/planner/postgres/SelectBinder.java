@@ -114,7 +114,11 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         Scope scope = rows.grouped(grouping);
         requireNoUseOfOrder();
         List<Field> columns = items.stream()
-                .map(item -> new Field(item.name, selected(item, scope)))
+                .map(item -> new Field(
+                        item.name,
+                        binding.obstacles == null
+                                ? selected(item, scope)
+                                : binding.obstacles.ofColumn(item.name, () -> selected(item, scope))))
                 .toList();
         List<Block.Order> order =
                 (limitsElements || limitsSubquery) && (sets.isEmpty() || binding.isRead()) && grouping.isEmpty()
@@ -181,7 +185,9 @@ final class SelectBinder implements ExpressionBinder.SelectList {
     }
 
     private boolean readsOnlyFunctions() {
-        return select.from().stream().allMatch(Source.Function.class::isInstance);
+        return select.from().stream()
+                .allMatch(source -> source instanceof Source.Function function
+                        && binding.sqlFunctions(function.call().name()).isEmpty());
     }
 
     /** Whether a window or DISTINCT ON takes the input rows in the order in which they come. */
@@ -197,7 +203,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
                 && call.modifiers().order().isEmpty()
                 && !call.modifiers().isDistinct());
         if ((picksByOrder() && subqueryOrder.isEmpty())
-                || (collects && collectedOrder.isEmpty() && from.lostOrder() == LostOrder.SORTED)) {
+                || (collects && collectedOrder.isEmpty() && from.lostOrder().isSorted())) {
             binding.requireKept(
                     from.lostOrder(), "in this query: within the aggregate, the window, or after DISTINCT ON");
         }

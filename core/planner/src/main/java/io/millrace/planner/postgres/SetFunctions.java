@@ -8,6 +8,7 @@ import io.millrace.planner.postgres.value.Collations;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
+import io.millrace.planner.postgres.value.Matrices;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Overload;
 import io.millrace.planner.postgres.value.Type;
@@ -94,7 +95,7 @@ final class SetFunctions {
                 .filter(overload -> overload.name().equals(name))
                 .toList();
         return name.equals("unnest") && arguments.size() == 1
-                ? Operators.array(arguments.get(0))
+                ? Operators.array(Matrices.flattened(arguments.get(0)))
                 : Overload.call(overloads, casts, arguments)
                         .map(rows -> Collations.derived(rows, arguments))
                         .orElseThrow(() -> Functions.noSuchForm(name, arguments, overloads));

@@ -15,8 +15,8 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.expression.Expression;
-import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.syntax.FunctionQuery;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
@@ -48,6 +48,19 @@ final class SubqueryBinder {
     }
 
     Value value(Expr.Subquery subquery) {
+        // Queries write (SELECT current_setting(…)) so that PostgreSQL calls it once. In a view it is a constant.
+        Expr only = subquery.use() == Expr.Subquery.Use.VALUE ? FunctionQuery.onlyValue(subquery.query()) : null;
+        if (only != null
+                && ExpressionBinder.contains(
+                        only,
+                        part -> part instanceof Expr.Call call && call.name().equals("current_setting"))
+                && only.names().findAny().isEmpty()) {
+            Value setting =
+                    binding.casts.resolved(bind(subquery.query()).values().get(0));
+            if (setting.isConstant()) {
+                return setting;
+            }
+        }
         Value found = binding.defer(() -> rowsOf(subquery));
         return subquery.use() == Expr.Subquery.Use.ARRAY
                 ? binding.generic.call("coalesce", List.of(found, Literals.of(List.of(), found.type())))
@@ -64,7 +77,7 @@ final class SubqueryBinder {
         return subquery.use() == Expr.Subquery.Use.ARRAY ? array(block) : scalar(block);
     }
 
-    private Rows.Subquery scalar(Block block) {
+    Rows.Subquery scalar(Block block) {
         Relation query = block.project(context);
         return new Rows.Scalar(query.node(), query.columns().get(0), UnaryOperator.identity());
     }
@@ -73,8 +86,8 @@ final class SubqueryBinder {
         return new Rows.Any(query, test.expression());
     }
 
-    private Rows.Subquery array(Block block) {
-        if (block.order().isEmpty() && block.inherited() == LostOrder.SORTED) {
+    Rows.Subquery array(Block block) {
+        if (block.order().isEmpty() && block.inherited().isSorted()) {
             binding.requireKept(block.inherited(), "at the end of the query within ARRAY");
         }
         Groups total = Groups.total(binding);
@@ -163,6 +176,17 @@ final class SubqueryBinder {
 
         boolean isEmpty() {
             return known.isEmpty();
+        }
+
+        /** A call of a function that reads tables is a subquery too. */
+        Value bind(SqlCall call) {
+            Text text = new Text(call.identity(), "call", call.operands());
+            Value value = known.get(text);
+            if (value == null) {
+                value = call.value();
+                known.put(text, value);
+            }
+            return value;
         }
 
         /** @param test the operator by which the operands are compared with its rows; empty for none */

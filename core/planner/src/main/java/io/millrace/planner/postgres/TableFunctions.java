@@ -52,8 +52,8 @@ final class TableFunctions {
                                 .subList(input.columns().size(), rows.columns().size()))));
     }
 
-    static boolean isInJava(Catalog catalog, String function) {
-        return catalog.javaFunction(function)
+    static boolean isInJava(Binding binding, String function) {
+        return binding.javaFunction(function)
                 .map(Catalog.JavaFunction::kind)
                 .filter(kind -> kind == FunctionKind.TABLE || kind == FunctionKind.ASYNC_TABLE)
                 .isPresent();

@@ -57,8 +57,8 @@ public final class Translator {
 
             return table(table);
         } else if (statement instanceof Statement.CreateAs view) {
-            return view.verb() + " " + FlinkText.path(Binding.flinkPath(view.path())) + options(view.options())
-                    + " AS SELECT";
+            return view.verb() + " " + FlinkText.path(Binding.flinkPath(view.path()))
+                    + options(view.isStored() ? view.options() : Map.of()) + " AS SELECT";
         } else if (statement instanceof Statement.CreateModel model) {
             return model.verb() + " " + FlinkText.path(Binding.flinkPath(model.path())) + " INPUT ("
                     + declared(model.input()) + ") OUTPUT (" + declared(model.output()) + ")"
@@ -164,7 +164,11 @@ public final class Translator {
         if (ExpressionBinder.contains(expr, part -> part instanceof Expr.Subquery)) {
             throw expr.at().unsupported("A subquery in " + place, "Write a view, and join it.");
         }
-        return new ExpressionBinder(binding, scope, place, null).bind(expr);
+        Value value = new ExpressionBinder(binding, scope, place, null).bind(expr);
+        if (binding.hasSubquery(value.expression())) {
+            throw expr.at().unsupported("A function that reads a table in " + place, "Write a view, and join it.");
+        }
+        return value;
     }
 
     private String table(Statement.CreateTable table) {
@@ -273,9 +277,9 @@ public final class Translator {
         if (body == null || !function.query().isPlain()) {
             throw function.at()
                     .error(
-                            "Only a row policy can call function '" + function.name()
-                                    + "', because it has FROM, SETOF, a default, SECURITY DEFINER or SET",
-                            "Write RETURN and an expression, or write a view and join it.");
+                            "Only a query in PostgreSQL's dialect can call function '" + function.name()
+                                    + "', because it is more than an expression of its parameters",
+                            "Call it in a view, and read that.");
         }
         Scope scope = Scope.EMPTY.inner(List.of(new Scope.Table(function.name(), parameters)), parameters);
         Value result = Invalid.at(body.at(), () -> {

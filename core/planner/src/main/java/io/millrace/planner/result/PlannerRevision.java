@@ -18,7 +18,7 @@ public record PlannerRevision(int number, List<PlanCorrection> corrections) {
             .orElseThrow();
 
     /** The last revision that chose other stateful operators for some query. An edit of an older plan takes the stored ones. */
-    public static final int RESHAPED = 8;
+    public static final int RESHAPED = 9;
 
     public static final int CURRENT = Math.max(CORRECTED, RESHAPED);
 

@@ -42,7 +42,7 @@ public final class Definitions {
      * One object as its file leaves it.
      *
      * @param place its name in the CREATE statement
-     * @param statements the CREATE statement, with the jars and modules that a function may need before it, and the ALTER statements after it
+     * @param statements the CREATE statement, with the jars and modules that a function may need before it, and the ALTER statements or overloads after it
      * @param isWritten whether its file fills it
      * @param isInUse false in a file whose statements do not run, such as an archived copy
      */
@@ -110,6 +110,10 @@ public final class Definitions {
                 own.remove(name);
             } else if (statement.kind() == StatementKind.ALTER) {
                 own.computeIfPresent(name, (same, known) -> altered(known, statement));
+            } else if (own.get(name) != null
+                    && FunctionBodies.parse(own.get(name).create()).isPresent()
+                    && FunctionBodies.parse(statement).isPresent()) {
+                own.computeIfPresent(name, (same, known) -> altered(known, statement)); // an overload
             } else {
                 List<SqlStatement> statements =
                         new ArrayList<>(name.kind() == StatementNames.Kind.FUNCTION ? loads : List.of());
@@ -296,7 +300,10 @@ public final class Definitions {
                         + one.place().position() + " and, differently, at "
                         + other.place().position()
                         + (one.isSameAs(other) ? " (the same text, over different tables or functions)" : ""),
-                "Remove or rename one of the two definitions.");
+                "Remove or rename one of the two definitions."
+                        + (use.name().kind() == StatementNames.Kind.FUNCTION
+                                ? " Put the overloads of a function into one file."
+                                : ""));
     }
 
     private static List<Definition> best(List<Definition> candidates) {

@@ -70,9 +70,9 @@ public final class StatementNames {
     private final Deque<Scope> scopes = new ArrayDeque<>(List.of(new Scope()));
     private final List<Written> uses = new ArrayList<>();
 
-    private StatementNames(SqlStatement statement) {
+    private StatementNames(SqlStatement statement, List<SqlToken> tokens) {
         this.statement = statement;
-        this.tokens = statement.tokens();
+        this.tokens = tokens;
     }
 
     /** The table, view, function or model that a CREATE, ALTER or DROP statement is about. */
@@ -135,16 +135,22 @@ public final class StatementNames {
         writtenUses(statement).forEach(use -> mention(statement, use.kind(), use.path(), use.last())
                 .ifPresent(uses::add));
         subject(statement).ifPresent(own -> uses.removeIf(use -> use.position().equals(own.position())));
+        uses.addAll(FunctionBodies.uses(statement));
         return uses;
     }
 
     /** The names that a statement uses, in any schema or catalog. Its subject may be among them. */
     public static List<Written> writtenUses(SqlStatement statement) {
         return statement.members().isEmpty()
-                ? new StatementNames(statement).scan()
+                ? writtenUses(statement, statement.tokens())
                 : statement.members().stream()
                         .flatMap(member -> writtenUses(member).stream())
                         .toList();
+    }
+
+    /** Those in some tokens of its dialect. */
+    static List<Written> writtenUses(SqlStatement statement, List<SqlToken> tokens) {
+        return new StatementNames(statement, tokens).scan();
     }
 
     /** The value of a {@code 'key' = 'value'} option. */

@@ -413,7 +413,7 @@ class PostgresDialectTest {
                                 .statements()
                                 .get(0)))
                 .hasMessageStartingWith("f.sql:2:8: Column 'm'");
-        assertThatThrownBy(() -> SESSION.execute(read("CREATE FUNCTION domain(n int) RETURNS int RETURN n")
+        assertThatThrownBy(() -> SESSION.execute(read("CREATE FUNCTION domain(n text) RETURNS int RETURN 1")
                         .statements()
                         .get(0)))
                 .hasMessageContaining("defined twice");

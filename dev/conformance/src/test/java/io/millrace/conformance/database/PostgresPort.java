@@ -75,7 +75,10 @@ final class PostgresPort implements AutoCloseable {
         Definitions all = new Definitions();
         all.add(
                 Script.read(
-                        List.of(new SqlFile("types", String.join(";", PostgresTables.types(locale)))),
+                        List.of(new SqlFile(
+                                "types",
+                                String.join(";", PostgresTables.types(locale)) + ";"
+                                        + String.join(";", PostgresTables.FUNCTIONS))),
                         SqlDialect.POSTGRES.asVariables()),
                 true);
         return new ProjectDefinitions(all, Set.of());

@@ -61,6 +61,7 @@ class PostgresQueriesTest {
     void beginSession() {
         session = PostgresView.session(PostgresTables.WITH_TYPED, "UTC", locale());
         differences.clear();
+        PostgresTables.FUNCTIONS.forEach(function -> session.execute(PostgresView.statement(function)));
     }
 
     @AfterAll
@@ -85,6 +86,11 @@ class PostgresQueriesTest {
     }
 
     @Test
+    void callsOfSqlFunctionsAgree() throws Exception {
+        compareListed("calls.sql", Long.getLong("oracle.from", 1));
+    }
+
+    @Test
     void guardedExpressionsAgree() throws Exception {
         session.execute(PostgresView.statement("SET 'millrace.on-error' = 'fail'"));
         compareListed("guards.sql", Long.getLong("oracle.from", 1));
@@ -102,6 +108,11 @@ class PostgresQueriesTest {
     @Test
     void randomQueriesAgree() throws Exception {
         compare(PostgresQueriesTest::randomQuery);
+    }
+
+    @Test
+    void randomCallsAgree() throws Exception {
+        compare(seed -> PostgresQueryMaker.withFunctions(seed).query() + " /* seed " + seed + " */");
     }
 
     @Test
@@ -134,6 +145,7 @@ class PostgresQueriesTest {
     private void compare(Map<Long, String> queries, long seed) throws Exception {
         List<TableData> data = PostgresTables.dataWithTyped(seed);
         postgres.load(data);
+        postgres.defineFunctions();
         data.forEach(port::load);
         Iterator<JsonNode> answers =
                 postgres.answers(List.copyOf(queries.values()), "UTC").iterator();

@@ -130,6 +130,27 @@ final class PostgresQueryMaker {
             Sort.ROUGH,
                     List.of("avg({INT})", "avg({NUMERIC})", "var_samp({INT} % 1000)", "stddev_pop({NUMERIC} % 1000)"));
 
+    private static final Map<Sort, List<String>> CLOCK_FORMS = Map.of(
+            Sort.INT,
+                    List.of(
+                            "(current_date - {DATE})",
+                            "extract(year FROM age({DATE}))::int",
+                            "extract(day FROM localtimestamp - {STAMP})::int"),
+            Sort.TEXT, List.of("to_char(now(), 'MM-DD')"),
+            Sort.BOOL,
+                    List.of(
+                            "({STAMP} < now())",
+                            "({DATE} = current_date)",
+                            "({STAMP} > localtimestamp - interval '1 day')",
+                            "(coalesce({STAMP}, localtimestamp) >= localtimestamp)"),
+            Sort.DATE, List.of("current_date"),
+            Sort.STAMP, List.of("date_trunc('hour', localtimestamp)"));
+
+    private static final Map<Sort, List<String>> CALLS = Map.of(
+            Sort.INT, List.of("either({INT}::bigint, {INT}::bigint)", "ratio_of(({INT} % 100)::int, ({INT} % 3)::int)"),
+            Sort.NUMERIC, List.of("total(({INT} % 5)::int)::numeric(12, 2)"),
+            Sort.TEXT, List.of("newest(({INT} % 5)::int)", "label({TEXT})", "label({DATE}, n => 1)"));
+
     private final Random random;
     private int aliases;
 
@@ -142,8 +163,26 @@ final class PostgresQueryMaker {
     /** How many more subqueries may read a query instead of a table. */
     private int nestedQueries = 2;
 
+    private final Map<Sort, List<String>> extraForms;
+
     PostgresQueryMaker(long seed) {
+        this(seed, Map.of());
+    }
+
+    /** Its queries also read the clock. */
+    static PostgresQueryMaker withClock(long seed) {
+        return new PostgresQueryMaker(seed, CLOCK_FORMS);
+    }
+
+    /** Its queries also call {@link PostgresTables#FUNCTIONS}. */
+    static PostgresQueryMaker withFunctions(long seed) {
+        return new PostgresQueryMaker(seed, CALLS);
+    }
+
+    private PostgresQueryMaker(long seed, Map<Sort, List<String>> extraForms) {
+        this.extraForms = extraForms;
         // The first numbers of neighboring seeds are alike.
+
         this.random = new Random(new Random(seed).nextLong());
     }
 
@@ -184,6 +223,12 @@ final class PostgresQueryMaker {
             Input other = rowsOfSubquery(columns);
             return "(SELECT " + any(List.of("count(*)", "max(" + other.columns.get(2).sql + ")")) + " FROM "
                     + other.from + " WHERE " + other.columns.get(1).sql + " = " + any(fitting).sql + ")";
+        }
+        if (extraForms.containsKey(sort) && oneIn(3)) {
+            String form = any(extraForms.get(sort));
+            if (maySubquery || !(form.startsWith("total") || form.startsWith("newest"))) {
+                return filled(form, columns, depth - 1);
+            }
         }
         String own = "{" + sort + "}";
         return filled(

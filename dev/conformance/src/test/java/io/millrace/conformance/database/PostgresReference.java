@@ -57,6 +57,12 @@ final class PostgresReference implements AutoCloseable {
         server.execute(FUNCTIONS + "; CREATE EXTENSION citext; " + String.join("; ", PostgresTables.TYPES));
     }
 
+    /** Replaces the functions of {@link PostgresTables#FUNCTIONS}, whose tables must exist. */
+    void defineFunctions() throws Exception {
+        server.execute("DROP TYPE IF EXISTS span CASCADE; "
+                + String.join("; ", PostgresTables.FUNCTIONS).replace("CREATE FUNCTION", "CREATE OR REPLACE FUNCTION"));
+    }
+
     /** It has the function {@code answer}, which gives one of the {@link #answers}. */
     Connection connect() throws SQLException {
         return DriverManager.getConnection(server.jdbcUrl(), PostgresServer.USER, "");
@@ -72,7 +78,7 @@ final class PostgresReference implements AutoCloseable {
         String rows = data.finalRows().stream()
                 .map(row -> row.stream().map(PostgresValues::literal).collect(Collectors.joining(", ", "(", ")")))
                 .collect(Collectors.joining(", "));
-        return "DROP TABLE IF EXISTS " + name + "; "
+        return "DROP TABLE IF EXISTS " + name + " CASCADE; "
                 + data.table().stored().replaceAll(" text([,)])", " text" + textCollation + "$1")
                 + (rows.isEmpty() ? "" : "; INSERT INTO " + name + " VALUES " + rows);
     }

@@ -76,6 +76,9 @@ final class PostgresTables {
                         .toList();
     }
 
+    /** Functions in SQL over the {@link #TABLES}. */
+    static final List<String> FUNCTIONS = lines("sql-functions.sql");
+
     /** Of the types that are stored as text. */
     static final List<Column> TYPED_COLUMNS = List.of(
             new Column("k", "int", "1|2|3"),

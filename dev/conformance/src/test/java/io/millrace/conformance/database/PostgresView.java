@@ -9,6 +9,7 @@ import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -84,11 +85,21 @@ final class PostgresView {
     }
 
     PostgresResult result(List<TableData> data, NativeQuery.Cut cut, long seed) throws Exception {
+        return result(query.run(data, cut, seed));
+    }
+
+    /** The same while the clock goes from one time to another. */
+    PostgresResult result(List<TableData> data, NativeQuery.Cut cut, long seed, Instant start, Instant end)
+            throws Exception {
+        return result(query.run(data, cut, seed, start, end));
+    }
+
+    private PostgresResult result(List<Row> changes) {
         return new PostgresResult(
                 columns.stream()
                         .map(column -> new PostgresResult.Column(
                                 column.name(), PostgresValues.typeName(column.type()), column.type()))
                         .toList(),
-                rows(data, cut, seed));
+                rows(changes));
     }
 }

@@ -52,6 +52,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -174,25 +175,37 @@ public final class OfflineProject {
 
     /** Plans the pipelines of some files. Returns the first error of each file that has one, by its path. */
     public Map<String, Diagnostic> planFiles(Set<String> paths, Consumer<PlannedScript> planned) {
+        Map<String, Diagnostic> errors = new HashMap<>();
+        tryFiles(paths, (path, script) -> planned.accept(script))
+                .forEach((path, error) -> errors.put(
+                        path,
+                        Diagnostic.error(
+                                error,
+                                Diagnostic.startOf(
+                                        folder.resolve(path).normalize().toString()))));
+        return errors;
+    }
+
+    /** The same with the errors as they were thrown. */
+    public Map<String, MillraceException> tryFiles(Set<String> paths, BiConsumer<String, PlannedScript> planned) {
         ProjectCatalog catalog = catalog();
         ProjectPlanner planner = new ProjectPlanner(catalog, script -> offline(() -> Planner.plan(script, options)));
-        Map<String, Diagnostic> errors = new HashMap<>();
+        Map<String, MillraceException> errors = new HashMap<>();
         for (ProjectFile file : catalog.files().stream()
                 .filter(file -> paths.contains(file.path()))
                 .toList()) {
             MillraceException error = file.error();
             try {
                 catalog.pipelines().stream()
-                        .filter(pipeline -> pipeline.file().equals(file))
+                        .filter(pipeline -> pipeline.file().equals(file)
+                                && !pipeline.statements().isEmpty())
                         .map(planner::plan)
-                        .forEach(planned);
+                        .forEach(script -> planned.accept(file.path(), script));
             } catch (MillraceException e) {
                 error = e;
             }
             if (error != null) {
-                errors.put(
-                        file.path(),
-                        Diagnostic.error(error, Diagnostic.startOf(file.source().name())));
+                errors.put(file.path(), error);
             }
         }
         return errors;

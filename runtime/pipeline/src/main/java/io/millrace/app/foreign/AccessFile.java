@@ -35,6 +35,11 @@ public final class AccessFile {
         this.isNewProject = isNewProject;
     }
 
+    /** Whether a new table has to be revoked from everyone. */
+    boolean needsRevoking() {
+        return hasGrants && !isNewProject;
+    }
+
     boolean isGrantedToTokens(String relation) {
         return !hasGrants
                 || readers.getOrDefault(relation, List.of()).stream()
@@ -56,7 +61,7 @@ public final class AccessFile {
             List<String> granted = closed.contains(name)
                     ? List.of()
                     : !hasGrants && isNewProject ? List.of(RowPolicy.PUBLIC) : readers.getOrDefault(name, List.of());
-            if (hasGrants && !isNewProject && !granted.contains(RowPolicy.PUBLIC)) {
+            if (needsRevoking() && !granted.contains(RowPolicy.PUBLIC)) {
                 grants.append("REVOKE " + on + " FROM PUBLIC;\n");
             }
             if (!granted.isEmpty()) {

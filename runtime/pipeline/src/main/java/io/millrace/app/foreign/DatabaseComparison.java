@@ -11,6 +11,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.engine.graph.ScannedTables;
+import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedScript;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,18 +49,24 @@ public final class DatabaseComparison {
             project.requireVariables();
         }
         Map<String, String> files = new HashMap<>();
-        for (ForeignServer server : ForeignServer.of(project.catalog())) {
+        ProjectCatalog catalog = project.catalog();
+        for (ForeignServer server : ForeignServer.of(catalog)) {
             try (SchemaSource.Inspector database = ForeignServer.connect(reached(server.options()), runtime)) {
                 String text = SchemaFile.text(server, server.describe(database), runtime.plannerOptions());
                 SchemaFile.changes(SchemaFile.stored(project.folder(), server), text)
                         .forEach(change -> changes.add(server.file() + ": " + change));
                 files.put(server.file(), text);
+                if (Drift.canOccur(catalog, server)) {
+                    Drift.find(catalog, server, new DatabaseDefinitions(database.definitions()))
+                            .forEach(drift ->
+                                    changes.add(drift.path() + ": warning: " + drift.fact() + ". " + drift.advice()));
+                }
             }
         }
         return project.with(files);
     }
 
-    /** How the stored schemas differ from the databases, after {@link #migrated}. */
+    /** How the stored schemas and the imported definitions differ from the databases, after {@link #migrated}. */
     public List<String> changes() {
         return changes;
     }

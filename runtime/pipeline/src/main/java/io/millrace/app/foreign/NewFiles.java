@@ -20,13 +20,30 @@ final class NewFiles {
 
     /** Returns its path. */
     String add(String subfolder, String name, String sql) {
-        String stem = subfolder + "/" + name.replaceAll("[^\\w.-]|^\\.", "_").toLowerCase(Locale.ROOT);
+        String stem = stem(subfolder, name);
         String path = stem + ProjectFiles.ENDING;
         for (int n = 2; texts.containsKey(path) || Files.exists(folder.resolve(path), LinkOption.NOFOLLOW_LINKS); n++) {
             path = stem + "_" + n + ProjectFiles.ENDING;
         }
-        texts.put(path, SchemaFile.DIALECT + SchemaFile.escaped(sql));
+        return put(path, sql);
+    }
+
+    static String stem(String subfolder, String name) {
+        return subfolder + "/" + name.replaceAll("[^\\w.-]|^\\.", "_").toLowerCase(Locale.ROOT);
+    }
+
+    /** At a path that may be taken. Returns it. */
+    String put(String path, String sql) {
+        texts.put(path, fileOf(sql));
         return path;
+    }
+
+    static String fileOf(String sql) {
+        return SchemaFile.DIALECT + SchemaFile.escaped(sql);
+    }
+
+    void remove(String path) {
+        texts.remove(path);
     }
 
     String text(String path) {

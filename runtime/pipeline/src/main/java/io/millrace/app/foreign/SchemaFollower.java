@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the stored schemas of a running project equal to its databases. It only writes their files, so a migration is an edit like any other. */
+/** Keeps the stored schemas of a running project equal to its databases. It only writes their files, so a migration is an edit like any other. Of imported views and functions, it reports the {@link Drift}. */
 public final class SchemaFollower implements AutoCloseable {
     private static final long POLL_MILLIS = 250;
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -34,9 +35,12 @@ public final class SchemaFollower implements AutoCloseable {
     private final PipelineRuntime runtime;
     private final Consumer<String> notices;
     private final Map<String, Watch> watches = new ConcurrentHashMap<>();
+    private final KnownDrift drift;
+    private volatile @Nullable ProjectCatalog newest;
     private volatile boolean isClosed;
 
-    public SchemaFollower(Path folder, PipelineRuntime runtime, Consumer<String> notices) {
+    public SchemaFollower(Path folder, PipelineRuntime runtime, KnownDrift drift, Consumer<String> notices) {
+        this.drift = drift;
         this.folder = folder;
         this.runtime = runtime;
         this.notices = notices;
@@ -45,6 +49,7 @@ public final class SchemaFollower implements AutoCloseable {
     /** Follows the servers of this catalog from now on. While a file cannot be read, its imports and names are not known, so none are taken up. */
     public void follow(ProjectCatalog catalog) {
         boolean isIncomplete = catalog.files().stream().anyMatch(file -> file.error() != null && !file.isInSubfolder());
+        newest = catalog;
         List<ForeignServer> servers = ForeignServer.of(catalog);
         if (!isIncomplete) {
             watches.keySet().retainAll(servers.stream().map(ForeignServer::name).toList());
@@ -101,6 +106,7 @@ public final class SchemaFollower implements AutoCloseable {
                 Thread.currentThread().interrupt();
             } finally {
                 disconnect();
+                drift.set(server.name(), List.of());
             }
         }
 
@@ -124,6 +130,7 @@ public final class SchemaFollower implements AutoCloseable {
             database = database == null ? server.connect(runtime) : database;
             long startNanos = System.nanoTime();
             ForeignSchema now = server.describe(database);
+            findDrift(database);
             dueNanos = startNanos
                     + Math.max(
                             INTERVAL_NANOS,
@@ -145,6 +152,15 @@ public final class SchemaFollower implements AutoCloseable {
                                 ? "\n  and " + (changes.size() - MAX_SHOWN_CHANGES) + " more"
                                 : ""));
             }
+        }
+
+        private void findDrift(SchemaSource.Inspector inspector) {
+            ProjectCatalog catalog = Objects.requireNonNull(newest);
+            List<Drift> found = Drift.canOccur(catalog, server)
+                    ? Drift.find(catalog, server, new DatabaseDefinitions(inspector.definitions()))
+                    : List.of();
+            drift.set(server.name(), found)
+                    .forEach(each -> notices.accept("warning: " + each.fact() + ".\nhint: " + each.advice()));
         }
 
         private void disconnect() {

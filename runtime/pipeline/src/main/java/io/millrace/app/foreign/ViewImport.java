@@ -1,45 +1,63 @@
 package io.millrace.app.foreign;
 
-import io.millrace.app.check.Diagnostic;
+import static io.millrace.app.foreign.DatabaseDefinitions.nameOf;
+
 import io.millrace.app.check.OfflineProject;
-import io.millrace.base.SearchPath;
 import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
 import io.millrace.connect.feed.ForeignSchema.Routine;
 import io.millrace.connect.feed.ForeignSchema.View;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.postgres.syntax.Clause;
-import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementNames;
-import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns the views of a database into materialized views, each in a file of its own, with the SQL functions that they call and the policies of their tables. */
+/**
+ * Turns the views of a database into views of a project, each in a file of its own, with the SQL functions that they call and the policies of their
+ * tables. It also takes over the definitions that the database has replaced since an earlier import.
+ */
 public final class ViewImport {
-    private final ForeignServer server;
-    private final Map<String, Routine> routines = new HashMap<>();
+    /** After the path of an edited file: that of its new definition. No project runs such a file. */
+    private static final String BESIDE = ".new";
 
-    private final Map<String, View> views = new TreeMap<>();
-    private final Map<Routine, String> functionPaths = new HashMap<>();
-    private final Map<String, String> skipped = new TreeMap<>();
+    private final ForeignServer server;
+    private final Found found;
+    private final OfflineProject project;
+    private final ProjectCatalog catalog;
+    private final DatabaseDefinitions database;
+    private final List<Drift> drift;
     private final NewFiles files;
+    private final FunctionFiles functions;
+    private final AccessFile grants;
+    private final PolicyInputs inputs;
+    private final ViewFiles texts;
+    private final ViewTrials trials;
+    private final Map<String, String> written = new TreeMap<>();
 
     /**
      * What has been imported.
      *
      * @param files the text of each, by its path in the project
+     * @param views how many are new
      * @param skipped why a view cannot run, by its name
+     * @param plain the names of the views that are computed when they are read
+     * @param missing for each function that a view needs and that cannot be imported, with the reason: the names of those views
+     * @param updates a sentence for each definition that the database has changed
      * @param filtered the tables whose policies a view has, by its name
      * @param closed why only operators can read a view, by its name
      * @param access what to add to the {@link AccessFile}
@@ -48,6 +66,9 @@ public final class ViewImport {
             Map<String, String> files,
             int views,
             Map<String, String> skipped,
+            Set<String> plain,
+            Map<String, Set<String>> missing,
+            List<String> updates,
             List<SqlWarning> warnings,
             Map<String, Set<String>> filtered,
             Map<String, String> closed,
@@ -56,18 +77,34 @@ public final class ViewImport {
     /** What the database has. */
     public record Found(ForeignSchema schema, ForeignSchema.Views views, ForeignAccess access) {}
 
-    private ViewImport(ForeignServer server, Path folder) {
+    private ViewImport(ForeignServer server, Found found, OfflineProject project, boolean isNewProject) {
         this.server = server;
-        this.files = new NewFiles(folder);
+        this.found = found;
+        this.project = project;
+        this.catalog = project.catalog();
+        this.database = new DatabaseDefinitions(found.views());
+        this.drift = Drift.find(catalog, server, database);
+        this.files = new NewFiles(project.folder());
+        this.functions = new FunctionFiles(server, database, catalog, replaced(ImportStamp.FUNCTION), files);
+        this.grants = new AccessFile(found.access(), isNewProject);
+        this.inputs = new PolicyInputs(found.access(), found.schema().tables());
+        this.texts = new ViewFiles(found, database, inputs, grants.needsRevoking());
+        this.trials = new ViewTrials(project, files, texts, functions);
+    }
+
+    /** Whether a project has views or functions that follow those of a server. */
+    public static boolean isFollowed(ProjectCatalog catalog, ForeignServer server) {
+        return Drift.canOccur(catalog, server);
     }
 
     /**
-     * Plans the views whose names the project does not define yet. It writes nothing.
+     * Plans the views that the database has replaced, and those whose names the project does not define yet. It writes nothing.
      *
      * @param project with the server's tables
+     * @param bringsAll false for only those new views that a replaced one reads
      */
-    public static Result of(ForeignServer server, Found database, OfflineProject project, boolean isNewProject) {
-        ForeignSchema.Views found = database.views();
+    public static Result of(
+            ForeignServer server, Found database, OfflineProject project, boolean isNewProject, boolean bringsAll) {
         if (server.imports().stream().anyMatch(each -> !each.remote().equals(each.into()))) {
             throw new MillraceException(
                     ErrorCode.USAGE,
@@ -76,118 +113,193 @@ public final class ViewImport {
                     "Import each schema INTO one of the same name.",
                     null);
         }
-        ViewImport all = new ViewImport(server, project.folder());
-        found.functions().forEach(function -> all.routines.put(function.id(), function));
-        for (View view : found.views()) {
-            if (server.imports().stream()
-                            .anyMatch(each -> each.remote().equals(view.schema())
-                                    && (each.isLimited() || each.includes(view.name())))
-                    && !server.defines(StatementNames.Kind.RELATION, view.schema(), view.name())) {
-                all.add(view, found.zone());
-            }
-        }
-        Map<String, String> kept = new TreeMap<>();
-        List<SqlWarning> warnings = all.plan(project, kept);
-        AccessFile grants = new AccessFile(database.access(), isNewProject);
-        PolicyInputs inputs =
-                new PolicyInputs(database.access(), database.schema().tables());
+        return new ViewImport(server, database, project, isNewProject).run(bringsAll);
+    }
+
+    /** Their paths, by name. */
+    private Map<String, String> replaced(String kind) {
+        Map<String, String> paths = new TreeMap<>();
+        drift.stream()
+                .filter(each ->
+                        each.change() == Drift.Change.REPLACED && each.kind().equals(kind))
+                .forEach(each -> paths.put(each.name(), each.path()));
+        return paths;
+    }
+
+    private boolean isNew(View view) {
+        return server.imports().stream()
+                        .anyMatch(each ->
+                                each.remote().equals(view.schema()) && (each.isLimited() || each.includes(view.name())))
+                && !server.defines(StatementNames.Kind.RELATION, view.schema(), view.name());
+    }
+
+    private Result run(boolean bringsAll) {
+        addViews(bringsAll);
+        ViewPolicies policies = new ViewPolicies(inputs, found.views().views());
+        trials.run(name -> policies.protectedTables(name).isEmpty());
+        Map<String, View> byPath = new TreeMap<>();
+        trials.taken().forEach(view -> byPath.put(trials.path(nameOf(view)), view));
         ProtectionImport.Result protection =
-                new ProtectionImport(server, inputs, found.views(), grants, all.files).protect(all.views, project);
-        kept.putAll(protection.files());
+                new ProtectionImport(server, inputs, found.views().views(), grants, files).protect(byPath, project);
+        written.putAll(protection.files());
+        byPath.forEach((path, view) -> written.put(
+                path,
+                database.stamped(
+                        server.name(), ImportStamp.VIEW, nameOf(view), written.getOrDefault(path, files.text(path)))));
+        addFunctions();
+        List<String> updates = new ArrayList<>(drift.stream().map(this::settle).toList());
+        updates.addAll(bringsAll ? adoptEarlierFiles() : List.of());
+        List<View> added = trials.taken().stream().filter(this::isNew).toList();
+        Map<String, String> skipped = new TreeMap<>();
+        trials.refused().stream()
+                .filter(this::isNew)
+                .forEach(view -> skipped.put(nameOf(view), obstaclesOf(nameOf(view))));
         return new Result(
-                kept,
-                all.views.size(),
-                all.skipped,
-                warnings,
+                written,
+                added.size(),
+                skipped,
+                trials.plain(),
+                missingFunctions(),
+                updates,
+                trials.warnings(),
                 protection.filtered(),
                 protection.closed(),
-                grants.statements(all.views.values(), protection.closed().keySet(), protection.roles()));
+                grants.statements(added, protection.closed().keySet(), protection.roles()));
     }
 
-    private void add(View view, String zone) {
-        Set<Routine> needed = needs(view.calls(), new LinkedHashSet<>());
-        Routine foreign = needed.stream()
-                .filter(function -> function.statement() == null)
-                .findFirst()
-                .orElse(null);
-        if (foreign != null) {
-            skipped.put(nameOf(view), "It calls " + foreign.name() + ", which is " + foreign.language());
-            return;
-        } else if (!nameOf(view).matches("[\\w.-]+")) {
-            skipped.put(nameOf(view), "Its name cannot be that of a topic");
-            return;
-        }
-        needed.forEach(function -> functionPaths.computeIfAbsent(function, this::add));
-        views.put(
-                files.add(
-                        "views",
-                        nameOf(view),
-                        "SET 'table.local-time-zone' = " + SqlToken.literal(zone) + ";\n\nCREATE MATERIALIZED VIEW "
-                                + SchemaFile.name(view.schema(), view.name()) + " AS\n" + view.query() + "\n"
-                                + view.indexes().stream()
-                                        .map(index -> index + ";\n")
-                                        .collect(Collectors.joining())),
-                view);
-    }
-
-    private String add(Routine function) {
-        String schema = function.schema().equals(SearchPath.PUBLIC)
-                ? ""
-                : "CREATE SCHEMA IF NOT EXISTS " + Clause.quoted(function.schema()) + ";\n";
-        return files.add(
-                "functions",
-                SearchPath.qualified(function.schema(), function.name()),
-                schema + "\n" + function.statement() + ";\n");
-    }
-
-    private Set<Routine> needs(List<String> calls, Set<Routine> found) {
-        for (String id : calls) {
-            Routine function = routines.get(id);
-            if (function != null
-                    && !server.defines(StatementNames.Kind.FUNCTION, function.schema(), function.name())
-                    && found.add(function)) {
-                var unused = needs(function.calls(), found);
+    private void addViews(boolean bringsAll) {
+        Map<String, String> replaced = replaced(ImportStamp.VIEW);
+        Set<String> wanted = new HashSet<>(bringsAll ? database.views().keySet() : Set.of());
+        Deque<String> pending = new ArrayDeque<>(replaced.keySet());
+        while (!pending.isEmpty()) {
+            View view = database.views().get(pending.remove());
+            if (view != null) {
+                DatabaseDefinitions.inputsOf(view).stream().filter(wanted::add).forEach(pending::add);
             }
         }
-        return found;
-    }
-
-    private static String nameOf(View view) {
-        return SearchPath.qualified(view.schema(), view.name());
-    }
-
-    /** Leaves the views that can run, and adds their files. */
-    private List<SqlWarning> plan(OfflineProject project, Map<String, String> kept) {
-        List<SqlWarning> warnings = new ArrayList<>();
-        Map<String, Diagnostic> errors = project.with(files.texts())
-                .planFiles(views.keySet(), script -> warnings.addAll(SqlWarning.aboutResults(script.warnings())));
-        views.forEach((path, view) -> {
-            Diagnostic error = errors.get(path);
-            if (error == null) {
-                Stream.concat(
-                                Stream.of(path),
-                                needs(view.calls(), new HashSet<>()).stream().map(functionPaths::get))
-                        .forEach(file -> kept.put(file, files.text(file)));
-            } else {
-                Path place = Path.of(error.position().file());
-                skipped.put(
-                        nameOf(view),
-                        error.message()
-                                + (place.endsWith(path)
-                                        ? ""
-                                        : ", in "
-                                                + String.valueOf(place.getFileName())
-                                                        .replaceFirst("\\.sql$", "")));
+        Map<String, String> callers = new HashMap<>();
+        Drift.stamped(catalog, server).forEach((file, stamp) -> {
+            if (stamp.kind().equals(ImportStamp.VIEW)
+                    && drift.stream()
+                            .anyMatch(each -> each.change() == Drift.Change.REPLACED
+                                    && each.affected().contains(file.path()))) {
+                callers.put(stamp.name(), file.path());
             }
         });
-        for (View view : views.values()) {
-            view.reads().stream()
-                    .map(name -> name.replaceFirst("^public\\.", ""))
-                    .filter(skipped::containsKey)
-                    .findFirst()
-                    .ifPresent(input -> skipped.replace(nameOf(view), "It reads " + input));
+        database.views().forEach((name, view) -> {
+            if (callers.containsKey(name)) {
+                trials.add(view, callers.get(name), !replaced.containsKey(name));
+            } else if (wanted.contains(name) && isNew(view)) {
+                trials.add(view, null, false);
+            }
+        });
+        replaced(ImportStamp.FUNCTION).keySet().forEach(name -> database.overloads(name).stream()
+                .filter(function -> functions.obstacle(function) == null)
+                .forEach(functions::add));
+    }
+
+    /** A function is not replaced if a view of the project would fail with the new one. */
+    private void addFunctions() {
+        Set<String> names = new TreeSet<>(replaced(ImportStamp.FUNCTION).keySet());
+        names.addAll(calledBy(trials.taken().stream()));
+        names.addAll(calledBy(database.views().values().stream()
+                .filter(view -> !isNew(view)
+                        && trials.isTried(nameOf(view))
+                        && !trials.refused().contains(view))));
+        calledBy(trials.refused().stream().filter(view -> !isNew(view))).stream()
+                .filter(replaced(ImportStamp.FUNCTION)::containsKey)
+                .forEach(names::remove);
+        functions.paths().forEach((name, path) -> {
+            if (names.contains(name)) {
+                written.put(path, database.stamped(server.name(), ImportStamp.FUNCTION, name, files.text(path)));
+            }
+        });
+    }
+
+    private Set<String> calledBy(Stream<View> views) {
+        return views.flatMap(view -> functions.neededBy(view).stream())
+                .map(DatabaseDefinitions::nameOf)
+                .collect(Collectors.toSet());
+    }
+
+    private String obstaclesOf(String view) {
+        return String.join(
+                "; ",
+                trials.obstacles().getOrDefault(view, List.of()).stream()
+                        .distinct()
+                        .toList());
+    }
+
+    private String textOf(String path) {
+        return catalog.files().stream()
+                .filter(file -> file.path().equals(path))
+                .findFirst()
+                .orElseThrow()
+                .source()
+                .text();
+    }
+
+    /** Keeps a new definition from overwriting an edit. Returns what becomes of it. */
+    private String settle(Drift changed) {
+        String path = changed.path();
+        String fact = path + ": " + changed.fact() + ". ";
+        if (changed.change() == Drift.Change.DROPPED) {
+            return fact + changed.advice();
+        } else if (changed.change() == Drift.Change.PROCEDURE) {
+            String text = textOf(path);
+            written.put(
+                    path,
+                    ImportStamp.of(text)
+                            .orElseThrow()
+                            .withProcedures(text, database.procedures(changed.kind(), changed.name())));
+            return fact + "Your replacement is kept: make sure that it still does the same.";
         }
-        views.keySet().removeAll(errors.keySet());
-        return warnings;
+        String text = written.remove(path);
+        if (text == null) {
+            List<String> reasons = changed.kind().equals(ImportStamp.VIEW)
+                    ? List.of(obstaclesOf(changed.name()))
+                    : trials.refused().stream()
+                            .filter(view -> calledBy(Stream.of(view)).contains(changed.name()))
+                            .map(view -> nameOf(view) + ": " + obstaclesOf(nameOf(view)))
+                            .toList();
+            return fact + "The file is kept, because the new definition cannot run"
+                    + (reasons.isEmpty() ? "." : ": " + String.join("; ", reasons));
+        }
+        written.put(changed.isEdited() ? path + BESIDE : path, text);
+        return fact
+                + (changed.isEdited()
+                        ? "You have edited the file, so the new definition is in " + path + BESIDE
+                                + ". Merge it, including its first line, and delete it."
+                        : "It is taken over.");
+    }
+
+    /** An earlier release wrote no stamps. A file of a view gets one if it is what an import would write now. */
+    private List<String> adoptEarlierFiles() {
+        List<String> notes = new ArrayList<>();
+        for (ProjectFile file : catalog.files()) {
+            String text = file.source().text();
+            database.views().forEach((name, view) -> {
+                if (file.path().equals(NewFiles.stem("views", name) + ProjectFiles.ENDING)
+                        && text.replace("\r\n", "\n").equals(NewFiles.fileOf(texts.materialized(view)))) {
+                    written.put(file.path(), database.stamped(server.name(), ImportStamp.VIEW, name, text));
+                    notes.add(file.path() + ": it is the database's definition, and is followed from now on.");
+                }
+            });
+        }
+        return notes;
+    }
+
+    private Map<String, Set<String>> missingFunctions() {
+        Map<String, Set<String>> missing = new TreeMap<>();
+        for (View view : trials.refused()) {
+            for (Routine function : functions.neededBy(view)) {
+                String obstacle = functions.obstacle(function);
+                if (obstacle != null) {
+                    missing.computeIfAbsent(FunctionFiles.describe(function) + " " + obstacle, first -> new TreeSet<>())
+                            .add(nameOf(view));
+                }
+            }
+        }
+        return missing;
     }
 }

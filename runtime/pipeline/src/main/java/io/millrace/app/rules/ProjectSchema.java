@@ -30,7 +30,8 @@ public record ProjectSchema(ProjectCatalog catalog, RowBinder binder, Map<String
         for (Definitions.Definition definition : catalog.definitions().all()) {
             SqlStatement create = definition.create();
             try {
-                if (create.kind() == StatementKind.CREATE_FUNCTION
+                if (definition.statements().size() == 1
+                        && create.kind() == StatementKind.CREATE_FUNCTION
                         && create.dialect() == SqlDialect.POSTGRES
                         && StatementParser.parse(FileSchema.tokensOf(create))
                                 instanceof Statement.CreateFunction function) {

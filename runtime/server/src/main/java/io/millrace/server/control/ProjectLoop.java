@@ -193,7 +193,10 @@ public final class ProjectLoop implements AutoCloseable {
     public void start(List<ProjectWatcher.Change> all, StateExpiry expiry, Supplier<List<PipelineStatus>> statuses) {
         all.forEach(change -> save(change.pipeline(), ""));
         schemas = new SchemaFollower(
-                factory.project().folder(), factory.plans().runtime(), text -> notices.say(null, text));
+                factory.project().folder(),
+                factory.plans().runtime(),
+                factory.graph().drift(),
+                text -> notices.say(null, text));
         takeUp(factory.plans().catalog());
         revisions.started();
         Threads.startDaemon("sql-files", liveness.vital(() -> follow(expiry, statuses)));

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = TableCondition.RowsLeftOut.class, name = "rows-left-out"),
     @JsonSubTypes.Type(value = TableCondition.DiffersFromPostgres.class, name = "differs-from-postgres"),
     @JsonSubTypes.Type(value = TableCondition.FrozenClock.class, name = "frozen-clock"),
+    @JsonSubTypes.Type(value = TableCondition.Drifted.class, name = "drifted"),
     @JsonSubTypes.Type(value = TableCondition.FaultyPlan.class, name = "faulty-plan"),
     @JsonSubTypes.Type(value = TableCondition.BetweenPoints.class, name = "between-points"),
     @JsonSubTypes.Type(value = TableCondition.MixedPoints.class, name = "mixed-points"),
@@ -94,6 +95,14 @@ public sealed interface TableCondition {
         public String warning(String table) {
             return "Table " + table + " does not follow the clock: " + (input == null ? "its query" : input)
                     + " reads the time only when a row changes. See 'millrace check'.";
+        }
+    }
+
+    /** The database has changed an imported view or function behind the table. */
+    record Drifted(String fact, String advice) implements TableCondition {
+        @Override
+        public String warning(String table) {
+            return "Table " + table + " may differ from the database's view: " + fact + ". " + advice;
         }
     }
 

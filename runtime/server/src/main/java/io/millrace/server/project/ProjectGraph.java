@@ -1,5 +1,6 @@
 package io.millrace.server.project;
 
+import io.millrace.app.foreign.KnownDrift;
 import io.millrace.app.pipeline.LayeredFreshness;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.connect.kafka.ServedOptions;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProjectGraph {
     private final Timeline timeline = new Timeline(InstantSource.system());
     private final LayeredFreshness freshness = new LayeredFreshness(timeline::writersReadBy);
+    private final KnownDrift drift = new KnownDrift();
     private final TableTraits traits;
     private final Supplier<Map<String, PlannedScript>> stored;
 
@@ -51,6 +53,10 @@ public final class ProjectGraph {
 
     public Timeline timeline() {
         return timeline;
+    }
+
+    public KnownDrift drift() {
+        return drift;
     }
 
     public LayeredFreshness freshness() {

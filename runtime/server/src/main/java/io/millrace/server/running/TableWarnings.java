@@ -1,5 +1,6 @@
 package io.millrace.server.running;
 
+import io.millrace.app.foreign.KnownDrift;
 import io.millrace.app.pipeline.LayeredFreshness;
 import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
@@ -23,6 +24,7 @@ public final class TableWarnings {
     private final Timeline timeline;
 
     private final LayeredFreshness layers;
+    private final KnownDrift drift;
     private final Function<String, @Nullable Supervisor> supervisors;
     private final RemotePipelines elsewhere;
 
@@ -41,6 +43,7 @@ public final class TableWarnings {
         this.timeline = graph.timeline();
 
         this.layers = graph.freshness();
+        this.drift = graph.drift();
         this.supervisors = supervisors;
         this.elsewhere = elsewhere;
     }
@@ -56,6 +59,10 @@ public final class TableWarnings {
                 conditions.addAll(results.leftOut(pipeline, facts.leftOutRows()));
                 conditions.addAll(results.differences(facts.caveats()));
                 conditions.addAll(results.frozenClocks());
+                drift.of(facts.script()).stream()
+                        .map(each -> new TableCondition.Drifted(each.fact(), each.advice()))
+                        .filter(each -> !conditions.contains(each))
+                        .forEach(conditions::add);
             }
             if (facts.hasFaultyPlan()) {
                 conditions.add(new TableCondition.FaultyPlan(pipeline));

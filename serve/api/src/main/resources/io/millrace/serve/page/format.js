@@ -90,7 +90,7 @@ const OPERATOR_WORDS = new Map(Object.entries({
   asynccalc: "async function", asynccorrelate: "async table function", correlate: "table function", deltajoin: "delta join",
   groupwindowaggregate: "window", incrementalgroupaggregate: "aggregate", intervaljoin: "interval join", lookupjoin: "lookup join",
   match: "match pattern", modelpredict: "predict", multijoin: "multi-way join", overaggregate: "OVER window",
-  processtablefunction: "table function", rowordinals: "number equal rows", temporalfilter: "time filter", temporaljoin: "as-of join",
+  processtablefunction: "table function", rowordinals: "number equal rows", temporalfilter: "time filter", clockcolumns: "clock", temporaljoin: "as-of join",
   temporalsort: "sort by time", vectorsearch: "vector search", windowjoin: "window join", windowtablefunction: "windows",
 }));
 

@@ -2,7 +2,7 @@ package io.millrace.sql.plan;
 
 import io.millrace.base.SearchPath;
 import io.millrace.planner.ReadDefinitions;
-import io.millrace.planner.postgres.catalog.PolicyFunction;
+import io.millrace.planner.postgres.catalog.SqlFunction;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.sql.table.TableNames;
@@ -30,14 +30,16 @@ public record PolicyNames(ReadDefinitions definitions, Predicate<String> isTable
     }
 
     /** @param path that of the policy */
-    Optional<PolicyFunction> function(String name, SearchPath path, boolean isCalledAsOwner) {
-        return definitions.definition(name).map(definition -> function(definition, path, isCalledAsOwner));
+    List<SqlFunction> functions(String name, SearchPath path, boolean isCalledAsOwner) {
+        return definitions.overloads(name).stream()
+                .map(definition -> function(definition, path, isCalledAsOwner))
+                .toList();
     }
 
-    private PolicyFunction function(Statement.CreateFunction definition, SearchPath path, boolean isCalledAsOwner) {
+    private SqlFunction function(Statement.CreateFunction definition, SearchPath path, boolean isCalledAsOwner) {
         boolean asOwner = isCalledAsOwner || definition.query().isDefiner();
         SearchPath own = Objects.requireNonNullElse(definition.query().path(), path);
-        return new PolicyFunction(definition, query(definition.query().sql(), own, asOwner), asOwner);
+        return new SqlFunction(definition, query(definition.query().sql(), own, asOwner), List.of(), asOwner);
     }
 
     private Query query(String sql, SearchPath path, boolean asOwner) {

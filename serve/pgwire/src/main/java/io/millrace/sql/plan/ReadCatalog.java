@@ -13,9 +13,8 @@ import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.catalog.Catalog;
-import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
-import io.millrace.planner.postgres.catalog.PolicyFunction;
+import io.millrace.planner.postgres.catalog.SqlFunction;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.serve.rights.ViewReads;
@@ -50,7 +49,7 @@ public final class ReadCatalog implements Catalog {
     private final PlanningContext context =
             new PlanningContext(new Configuration(), (one, other, settings) -> ConstantEvaluator.Comparison.UNKNOWN);
     private final NamedQueries namedQueries = NamedQueries.withoutCopies(context);
-    private final Map<String, Optional<InlineFunction>> functions = new HashMap<>();
+
     private final Map<String, TableDescriptor> read = new LinkedHashMap<>();
     private final ViewReads views = new ViewReads(new HashSet<>(), new HashMap<>());
     private final ReadDefinitions definitions;
@@ -122,10 +121,15 @@ public final class ReadCatalog implements Catalog {
     }
 
     @Override
-    public Optional<PolicyFunction> policyFunction(String name, boolean asOwner) {
-        PolicyNames names =
-                new PolicyNames(definitions, table -> tables.apply(table).isPresent());
-        return isPolicy ? definedName(name).flatMap(found -> names.function(found, path, asOwner)) : Optional.empty();
+    public List<SqlFunction> sqlFunctions(String name, boolean asOwner) {
+        String found = definedName(name).orElse(null);
+        if (found != null && isPolicy) {
+            return new PolicyNames(definitions, table -> tables.apply(table).isPresent())
+                    .functions(found, path, asOwner);
+        }
+        return found != null && definitions.isExpandableFunction(found)
+                ? map(definitions.overloads(found), SqlFunction::of)
+                : List.of();
     }
 
     private LogicalType typeOf(TableDescriptor table, TableColumn column) {
@@ -177,29 +181,17 @@ public final class ReadCatalog implements Catalog {
         return definitions.view(String.join(".", name));
     }
 
-    /** Functions are bound again, so that the tables which they read count for each caller. */
     @Override
     public <T> T inView(List<String> name, Supplier<T> bind) {
         Set<String> outer = named;
         outer.add(String.join(".", name));
         named = views.inputs().computeIfAbsent(String.join(".", name), first -> new HashSet<>());
-        functions.clear();
+
         try {
             return bind.get();
         } finally {
             named = outer;
-            functions.clear();
         }
-    }
-
-    @Override
-    public Optional<InlineFunction> inlineFunction(String name) {
-        // Not with computeIfAbsent, because one function can call another.
-        Optional<InlineFunction> function = functions.containsKey(name)
-                ? functions.get(name)
-                : definedName(name).flatMap(found -> definitions.function(found, this));
-        functions.put(name, function);
-        return function;
     }
 
     private Optional<String> definedName(String function) {
@@ -214,7 +206,7 @@ public final class ReadCatalog implements Catalog {
         return definedName(function).filter(definitions::isPythonFunction).isPresent();
     }
 
-    /** Whether the project defines it in Java, in Python or in Flink's dialect, so that only the engine can call it. */
+    /** Whether the project defines it in Java, in Python or in Flink's dialect, or over sources, so that only the engine can call it. */
     public boolean needsEngine(String function) {
         return definedName(function)
                 .filter(name -> !definitions.isExpandableFunction(name))

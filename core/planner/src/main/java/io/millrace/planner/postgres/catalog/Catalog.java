@@ -124,8 +124,12 @@ public interface Catalog {
         return false;
     }
 
-    /** @param asOwner whether the call is within a {@code SECURITY DEFINER} function */
-    default Optional<PolicyFunction> policyFunction(String name, boolean asOwner) {
-        return Optional.empty();
+    /**
+     * The functions of a name that are written in this dialect.
+     *
+     * @param asOwner whether the call is within a {@code SECURITY DEFINER} function of a row policy
+     */
+    default List<SqlFunction> sqlFunctions(String name, boolean asOwner) {
+        return List.of();
     }
 }

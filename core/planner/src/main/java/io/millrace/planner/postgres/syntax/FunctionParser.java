@@ -3,6 +3,8 @@ package io.millrace.planner.postgres.syntax;
 import io.millrace.base.SearchPath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +15,11 @@ final class FunctionParser {
     private final Tokens in;
     private final List<String> names = new ArrayList<>();
     private final List<Expr> defaults = new ArrayList<>();
+    private final List<TypeName> types = new ArrayList<>();
+    private final List<Statement.Column> outputs = new ArrayList<>();
+    private boolean isVariadic;
     private boolean isStrict;
+    private @Nullable Query parsed;
     private boolean isDefiner;
     private @Nullable SearchPath path;
     private @Nullable Expr expression;
@@ -24,11 +30,22 @@ final class FunctionParser {
     }
 
     Statement.CreateFunction function(Span at, String name, boolean replaces) {
-        List<TypeName> types = in.is(")") ? List.of() : in.list(this::parameter);
-        in.expect(")", "returns");
-        in.refuse("table", "A function that returns rows", "Write a view, or use LANGUAGE python.");
-        boolean returnsSet = in.accept("setof");
-        TypeName result = TypeName.parse(in);
+        if (!in.is(")")) {
+            do {
+                parameter();
+            } while (in.accept(","));
+        }
+        in.expect(")");
+        boolean returnsSet = false;
+        TypeName result = new TypeName(at, FunctionQuery.RECORD, List.of(), List.of(), List.of());
+        if (in.accept("returns", "table")) {
+            returnsSet = true;
+            outputs.addAll(columns(in));
+        } else if (outputs.isEmpty() || (in.is("returns") && !in.peek(1).is("null"))) {
+            in.expect("returns");
+            returnsSet = in.accept("setof");
+            result = TypeName.parse(in);
+        }
         while (!in.isAtEnd() || query.isEmpty()) {
             clause();
         }
@@ -38,29 +55,54 @@ final class FunctionParser {
                 replaces,
                 names,
                 types,
-                result,
+                outputs.size() == 1 ? Objects.requireNonNull(outputs.get(0).type()) : result,
                 isStrict,
                 expression,
-                new FunctionQuery(query, defaults, returnsSet, isDefiner, path));
+                new FunctionQuery(
+                        query,
+                        Objects.requireNonNull(parsed),
+                        defaults,
+                        isVariadic,
+                        outputs,
+                        returnsSet,
+                        isDefiner,
+                        path));
     }
 
-    private TypeName parameter() {
-        var unused = in.accept("in");
+    /** Names and types in parentheses. */
+    static List<Statement.Column> columns(Tokens in) {
+        return in.inParentheses(() ->
+                in.list(() -> new Statement.Column(in.peek().at(), in.label(), TypeName.parse(in), false, null, "")));
+    }
+
+    private void parameter() {
+        Span at = in.peek().at();
+        String mode = in.isAny("in", "out", "inout", "variadic") ? in.take().text() : "in";
         int position = in.position();
+        String name = "";
         TypeName type = TypeName.parse(in);
-        if (in.isAny(",", ")", "default", "=")) {
-            names.add("");
-        } else {
+        if (!in.isAny(",", ")", "default", "=")) {
             in.rewind(position);
-            names.add(in.identifier());
+            name = in.identifier();
             type = TypeName.parse(in);
         }
+        if (mode.endsWith("out")) {
+            outputs.add(new Statement.Column(
+                    at, name.isEmpty() ? "column" + (outputs.size() + 1) : name, type, false, null, ""));
+        }
+        if (mode.equals("out")) {
+            return;
+        } else if (isVariadic || (mode.equals("variadic") && !type.name().endsWith("array"))) {
+            throw at.error("Only the last parameter can be VARIADIC, and it must be an array", null);
+        }
+        isVariadic = mode.equals("variadic");
+        names.add(name);
+        types.add(type);
         if (in.accept("default") || in.accept("=")) {
             defaults.add(new QueryParser(in).expressions().expression());
         } else if (!defaults.isEmpty()) {
             throw in.unexpected("DEFAULT, as the previous parameter has one");
         }
-        return type;
     }
 
     private void clause() {
@@ -85,10 +127,30 @@ final class FunctionParser {
                                     () -> expression =
                                             new QueryParser(in).expressions().expression())
                             .sql();
+            Expr value = Objects.requireNonNull(expression);
+            parsed = new Query.Select(
+                    value.at(),
+                    false,
+                    List.of(),
+                    List.of(new Query.Item(value, null)),
+                    List.of(),
+                    null,
+                    List.of(),
+                    false,
+                    null,
+                    Map.of());
+        } else if (in.accept("cost") || in.accept("rows") || in.accept("parallel")) {
+            var unused = in.take();
+        } else if (in.is("set")) {
+            throw in.peek()
+                    .at()
+                    .unsupported(
+                            "A function that sets anything but search_path",
+                            "Remove the clause if it does not affect the result.");
         } else if (query.isEmpty() && in.accept("as")) {
             quotedBody();
         } else if (WITHOUT_EFFECT.stream().noneMatch(in::accept)
-                && !in.accept("parallel", "safe")
+                && !in.accept("not", "leakproof")
                 && !in.accept("security", "invoker")
                 && !in.accept("called", "on", "null", "input")) {
             throw in.unexpected("RETURN and an expression");
@@ -109,7 +171,7 @@ final class FunctionParser {
         if (!isQuery) {
             throw inner.unexpected("SELECT");
         }
-        Query parsed = new QueryParser(inner).query();
+        parsed = new QueryParser(inner).query();
         if (!inner.isAtEnd()
                 || !Lexer.message(text.substring(body.get(body.size() - 1).at().end())).stream()
                         .allMatch(token -> token.is(";"))) {

@@ -76,7 +76,9 @@ public final class Lexer {
         } else if (c == '`' && isOfClient) {
             add(Token.Kind.QUOTED_IDENTIFIER, endOfQuoted(at, false));
         } else if (text.regionMatches(true, at, "e'", 0, 2)) {
-            escapedString();
+            escapedString(endOfQuoted(at + 1, true));
+        } else if (text.regionMatches(true, at, "u&'", 0, 3)) {
+            escapedString(endOfQuoted(at + 2, false));
         } else if (isInOptions && end(BARE_OPTION) > at) {
             add(Token.Kind.STRING, end(BARE_OPTION));
         } else if ((Character.isDigit(c) || c == '.' || c == '$') && end(isOfClient ? CLIENT_NUMBER : NUMBER) > at) {
@@ -128,8 +130,8 @@ public final class Lexer {
                         "Close it with the same quote; a quote inside is written twice.");
     }
 
-    private void escapedString() {
-        Token token = add(Token.Kind.STRING, endOfQuoted(at + 1, true));
+    private void escapedString(int end) {
+        Token token = add(Token.Kind.STRING, end);
         try {
             var unused = token.value();
         } catch (IllegalArgumentException e) {

@@ -252,8 +252,9 @@ final class OperandParser {
     private Expr.Call plainCall(Span start, String name) {
         boolean isStar = in.accept("*");
         boolean isDistinct = !isStar && !in.accept("all") && in.accept("distinct");
-        in.refuse("variadic", "VARIADIC", null);
-        List<Expr> arguments = isStar || in.is(")") ? List.of() : in.list(expressions::expression);
+        List<Expr> arguments = isStar || in.is(")")
+                ? List.of()
+                : in.list(this::argument).stream().flatMap(List::stream).toList();
         List<Expr.SortKey> order = expressions.optionalOrder();
         in.expect(")");
         boolean isWithinGroup = order.isEmpty() && in.accept("within", "group");
@@ -279,6 +280,19 @@ final class OperandParser {
                 new Expr.Modifiers(isStar, isDistinct, order, isWithinGroup, filter, over));
     }
 
+    /** PostgreSQL prints the last arguments of a variadic function as an array. */
+    private List<Expr> argument() {
+        Span start = in.peek().at();
+        if (!in.accept("variadic")) {
+            return List.of(expressions.expression());
+        } else if (expressions.expression() instanceof Expr.Operator array
+                && array.symbol().equals("array")
+                && !array.children().isEmpty()) {
+            return array.children();
+        }
+        throw start.unsupported("VARIADIC before an array that is not written out", null);
+    }
+
     private Expr.Call extract(Span start) {
         Expr field = new Expr.Literal(
                 in.peek().at(), in.peek().kind() == Token.Kind.STRING ? in.string() : in.label(), true);
@@ -288,6 +302,9 @@ final class OperandParser {
 
     private Expr.Call position(Span start) {
         Expr part = expressions.expression(Level.OTHER);
+        if (in.accept(",")) { // "position"(text, part), as PostgreSQL before 14 prints it
+            return closed(start, "position", List.of(part, expressions.expression()));
+        }
         in.expect("in");
         return closed(start, "position", List.of(expressions.expression(Level.OTHER), part));
     }

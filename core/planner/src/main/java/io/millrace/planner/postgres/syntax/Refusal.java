@@ -10,6 +10,7 @@ public final class Refusal extends RuntimeException {
     private final @Nullable String hint;
 
     private @Nullable Missing missing;
+    private boolean isUnsupported;
 
     /** What a name was expected to be. Clients know these errors by codes of their own. */
     public enum Missing {
@@ -40,5 +41,15 @@ public final class Refusal extends RuntimeException {
     /** Null unless it is about an unknown name. */
     public @Nullable Missing missing() {
         return missing;
+    }
+
+    /** Marks it as being about valid PostgreSQL that the dialect lacks. */
+    public Refusal asUnsupported() {
+        isUnsupported = true;
+        return this;
+    }
+
+    public boolean isUnsupported() {
+        return isUnsupported;
     }
 }

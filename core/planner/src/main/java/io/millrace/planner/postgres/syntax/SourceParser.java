@@ -100,7 +100,7 @@ final class SourceParser {
                     call,
                     List.of(),
                     in.accept("with", "ordinality"),
-                    call.name().matches("jsonb?_to_record(set)?") ? typedAlias() : alias());
+                    call.name().matches("jsonb?_to_record(set)?") || isTypedAlias() ? typedAlias() : alias());
         }
         Span at = in.since(start);
         var unused = in.accept("*"); // with the tables that inherit from it, as by default
@@ -165,6 +165,16 @@ final class SourceParser {
         return in.accept("as") || (queries.isBareAlias() && !MatchParser.isNext(in) && !isAsofJoin())
                 ? new Source.Alias(in.identifier(), in.optionalNames(), List.of())
                 : Source.Alias.NONE;
+    }
+
+    /** Whether an alias is next whose first column has a type. */
+    private boolean isTypedAlias() {
+        int name = in.is("as") ? 1 : 0;
+        int open = in.peek(name).is("(") ? name : name + 1;
+        return (name == 1 || (queries.isBareAlias() && !MatchParser.isNext(in)))
+                && in.peek(open).is("(")
+                && in.peek(open + 1).isLabel()
+                && in.peek(open + 2).isLabel();
     }
 
     private Source.Alias typedAlias() {

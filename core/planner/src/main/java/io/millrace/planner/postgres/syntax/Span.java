@@ -14,6 +14,6 @@ public record Span(int start, int end) {
 
     /** For valid PostgreSQL that the dialect lacks. */
     public Refusal unsupported(String what, @Nullable String hint) {
-        return new Refusal(this, what + " is not supported", hint);
+        return new Refusal(this, what + " is not supported", hint).asUnsupported();
     }
 }

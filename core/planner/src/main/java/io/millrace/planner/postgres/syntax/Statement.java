@@ -64,9 +64,12 @@ public sealed interface Statement {
             @Nullable Expr body,
             FunctionQuery query)
             implements Statement {
-        /** Whether only a row policy can call it. */
-        public boolean isForPolicies() {
-            return body == null || !query.isPlain() || query.needsReader();
+        /** Whether its body is checked only where it is called, because it can depend on the caller. */
+        public boolean needsCaller() {
+            return body == null
+                    || !query.isPlain()
+                    || query.needsReader()
+                    || types.stream().anyMatch(type -> type.name().startsWith("any"));
         }
     }
 

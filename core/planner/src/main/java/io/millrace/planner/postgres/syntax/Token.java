@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
  * @param text as written, with its quotes; a word is in lower case
  */
 public record Token(Kind kind, String text, int start) {
+    private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\(\\\\|\\p{XDigit}{4}|\\+\\p{XDigit}{6}|)");
     private static final Pattern ESCAPE = Pattern.compile(
             "''|\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|U(\\p{XDigit}{8})|(.))", Pattern.DOTALL);
 
@@ -51,11 +52,22 @@ public record Token(Kind kind, String text, int start) {
         } else if (quote.equals("$")) {
             int tag = text.indexOf('$', 1) + 1;
             return text.substring(tag, text.length() - tag);
+        } else if (text.regionMatches(true, 0, "u&'", 0, 3)) {
+            return UNICODE_ESCAPE
+                    .matcher(unquoted(text.substring(2)))
+                    .replaceAll(escape -> Matcher.quoteReplacement(unicode(escape.group(1))));
         }
         return text.regionMatches(true, 0, "e'", 0, 2)
                 ? ESCAPE.matcher(text.substring(2, text.length() - 1))
                         .replaceAll(escape -> Matcher.quoteReplacement(unescaped(escape)))
                 : text;
+    }
+
+    private static String unicode(String code) {
+        if (code.isEmpty()) {
+            throw new IllegalArgumentException("Invalid Unicode escape");
+        }
+        return code.equals("\\") ? code : Character.toString(Integer.parseInt(code, 16));
     }
 
     private static String unescaped(java.util.regex.MatchResult escape) {

@@ -22,8 +22,8 @@ public sealed interface TypeDefinition {
             @Nullable Expr defaultValue,
             List<Expr> checks) implements TypeDefinition {}
 
-    /** A shell, composite or range type, whose values are carried as text. */
-    record Opaque(Span at, String name) implements TypeDefinition {}
+    /** A shell, composite or range type, whose values are carried as text. The fields of a composite one name the columns of a function that returns it. */
+    record Opaque(Span at, String name, List<Statement.Column> fields) implements TypeDefinition {}
 
     record NewCollation(Span at, String name, Collation collation) implements TypeDefinition {}
 

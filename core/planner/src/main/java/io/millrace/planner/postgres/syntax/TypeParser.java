@@ -50,10 +50,24 @@ public final class TypeParser {
                 throw path.at().error("Enum '" + name + "' has a label twice", null);
             }
             return new TypeDefinition.Enumeration(path.at(), name, labels);
-        } else if (in.accept("as", "range") || in.accept("as")) {
+        } else if (in.accept("as", "range")) {
             TypeName.skipParentheses(in);
+        } else if (in.accept("as")) {
+            return new TypeDefinition.Opaque(path.at(), name, fields());
         }
-        return new TypeDefinition.Opaque(path.at(), name);
+        return new TypeDefinition.Opaque(path.at(), name, List.of());
+    }
+
+    /** None unless each is just a name and a type. */
+    private List<Statement.Column> fields() {
+        int position = in.position();
+        try {
+            return FunctionParser.columns(in);
+        } catch (Refusal e) {
+            in.rewind(position);
+            TypeName.skipParentheses(in);
+            return List.of();
+        }
     }
 
     private TypeDefinition collation() {

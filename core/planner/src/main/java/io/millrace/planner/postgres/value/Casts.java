@@ -172,6 +172,11 @@ public final class Casts {
                     type.kind() == Kind.NUMERIC
                             ? Type.numeric(1, 0)
                             : type.kind().isTimestamp() ? Type.timestamp(type.kind(), 3) : type);
+        } else if (Matrices.isMatrix(value)
+                && type.kind() == Kind.ARRAY
+                && value.type().element().convertsTo(type)
+                && type.convertsTo(value.type().element())) {
+            return value; // in PostgreSQL, the dimensions are no part of a type
         } else if (value.kind() == Kind.ARRAY && type.kind() == Kind.ARRAY) {
             if (value.type().element().kind() == type.element().kind()
                     && (!type.element().kind().isNamed() || value.type().equals(type))) {
@@ -290,7 +295,9 @@ public final class Casts {
         List<Value> elements = unified(values);
         Type type = elements.get(0).type().array();
         if (type.element().kind() == Kind.ARRAY) {
-            throw Invalid.unsupported("An array of several dimensions", null);
+            return Matrices.of(elements);
+        } else if (Matrices.isMatrix(elements.get(0))) {
+            throw Invalid.unsupported("An array of more than two dimensions", null);
         }
         Value array = elements.stream().allMatch(Value::isConstant)
                         && type.element().kind().isScalar()
@@ -332,6 +339,9 @@ public final class Casts {
     /** The text that psql shows. */
     Value printed(Value given) {
         Value value = resolved(given);
+        if (Matrices.isMatrix(value)) {
+            return Matrices.text(this, value, false);
+        }
         differences.printed(value);
         boolean isSameInFlink = value.kind().isInteger()
                 || (value.type().logical().is(LogicalTypeFamily.CHARACTER_STRING) && value.kind() != Kind.JSONB);
@@ -465,6 +475,11 @@ public final class Casts {
     /** A value that Flink orders as PostgreSQL orders this one. */
     public Value sortable(Value given) {
         Value value = resolved(given);
+        if (value.kind() == Kind.ARRAY
+                && (Operators.isPlain(value.type().element().kind())
+                        || value.type().element().kind().hasSortKey())) {
+            return kernel("arraySortKey", Type.TEXT, sortKey(value));
+        }
         if (!value.kind().isScalar()
                 || value.kind().isJson()
                 || value.kind() == Kind.XML

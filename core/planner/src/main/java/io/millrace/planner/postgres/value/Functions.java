@@ -52,6 +52,7 @@ public final class Functions {
             atan2(float8, float8) float8
             width_bucket(float8, float8, float8, int4) int4 = floatBucket
             width_bucket(numeric, numeric, numeric, int4) int4 = numericBucket
+            width_bucket(float8, float8[]) int4 = arrayBucket
             to_hex(int4) text = toHex($0, 32)
             to_hex(int8) text = toHex($0, 64)
             to_char(numeric, text) text = numberToChar(?0, $1)
@@ -223,6 +224,8 @@ public final class Functions {
     }
 
     private static void addNumbers() {
+        add("width_bucket(numeric, numeric[])", (casts, a) -> kernel("arrayBucket", Type.INT4, a.get(0), a.get(1)));
+        add("width_bucket(int4, int4[])", (casts, a) -> kernel("arrayBucket", Type.INT4, a.get(0), a.get(1)));
         add("pi()", (casts, a) -> Literals.of(Math.PI, Type.FLOAT8));
         add("abs(numeric)", (casts, a) -> kernel("numericAbs", a.get(0).type(), a.get(0)));
         add("sign(numeric)", (casts, a) -> kernel("numericSign", Type.numeric(1, 0), a.get(0)));
@@ -411,6 +414,14 @@ public final class Functions {
 
     public static boolean has(String name) {
         return !overloads(name).isEmpty();
+    }
+
+    /** See {@link Overload#score}: that of the best form. */
+    public static int score(String name, List<Value> arguments) {
+        return overloads(name).stream()
+                .mapToInt(form -> Overload.score(form.parameters(), arguments))
+                .max()
+                .orElse(-1);
     }
 
     /** Refuses a call that would mean something else for {@code citext} or a nondeterministic collation than for text. */

@@ -61,13 +61,26 @@ public final class GenericFunctions {
     }
 
     private void addArrays() {
-        add("cardinality", 1, 1, a -> kernel("cardinality", Type.INT4, Operators.array(a.get(0))));
+        add("cardinality", 1, 1, a -> kernel("cardinality", Type.INT4, Operators.array(Matrices.flattened(a.get(0)))));
         add(
                 "array_length",
                 2,
                 2,
-                a -> kernel("arrayLength", Type.INT4, Operators.array(a.get(0)), casts.implicit(a.get(1), Kind.INT4)));
+                a -> Matrices.isMatrix(a.get(0))
+                        ? Matrices.length(a.get(0), casts.implicit(a.get(1), Kind.INT4))
+                        : kernel(
+                                "arrayLength",
+                                Type.INT4,
+                                Operators.array(a.get(0)),
+                                casts.implicit(a.get(1), Kind.INT4)));
         add("array_upper", 2, 2, a -> call("array_length", a));
+        add(
+                "intset",
+                1,
+                1,
+                a -> BuiltIns.onlyIf(
+                        BuiltIns.test("IS NOT NULL", casts.implicit(a.get(0), Kind.INT4)),
+                        casts.array(List.of(casts.implicit(a.get(0), Kind.INT4)))));
         add("array_cat", 2, 2, a -> operators.arrayConcat(a.get(0), a.get(1)));
         add("array_append", 2, 2, a -> operators.arrayConcat(a.get(0), single(a.get(1), a.get(0))));
         add("array_prepend", 2, 2, a -> operators.arrayConcat(single(a.get(0), a.get(1)), a.get(1)));
@@ -179,7 +192,9 @@ public final class GenericFunctions {
     /** The JSON text of a value. */
     public Value json(Value given) {
         Value value = casts.resolved(given);
-        return kernel("toJson", Type.TEXT, value, jsonCode(value.type()), casts.zoneFor(value.type()));
+        return Matrices.isMatrix(value)
+                ? Matrices.text(casts, value, true)
+                : kernel("toJson", Type.TEXT, value, jsonCode(value.type()), casts.zoneFor(value.type()));
     }
 
     /** The name of a type for the kernels that write JSON. */

@@ -13,6 +13,7 @@ public final class Invalid extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final @Nullable String hint;
+    private boolean isUnsupported;
 
     public Invalid(String reason, @Nullable String hint) {
         super(reason);
@@ -20,7 +21,9 @@ public final class Invalid extends RuntimeException {
     }
 
     public static Invalid unsupported(String what, @Nullable String hint) {
-        return new Invalid(what + " is not supported", hint);
+        Invalid invalid = new Invalid(what + " is not supported", hint);
+        invalid.isUnsupported = true;
+        return invalid;
     }
 
     /** Runs a step, and gives its errors a place. Those include the errors of kernels that compute constants. */
@@ -28,7 +31,8 @@ public final class Invalid extends RuntimeException {
         try {
             return step.get();
         } catch (Invalid e) {
-            throw place.error(String.valueOf(e.getMessage()), e.hint);
+            Refusal refusal = place.error(String.valueOf(e.getMessage()), e.hint);
+            throw e.isUnsupported ? refusal.asUnsupported() : refusal;
         } catch (PlanningException e) {
             throw place.error(String.valueOf(e.getMessage()), e.hint());
         } catch (ArithmeticException | IllegalArgumentException | DateTimeException e) {

@@ -369,6 +369,9 @@ public final class Operators {
     }
 
     private Value element(Value container, Value index) {
+        if (Matrices.isMatrix(container)) {
+            throw Invalid.unsupported("One subscript for an array of two dimensions", "Write two.");
+        }
         if (container.kind() == Kind.JSONB) {
             return jsonAccess("#>", container, casts.array(List.of(casts.to(index, Kind.TEXT))));
         } else if (container.kind() == Kind.MAP) {

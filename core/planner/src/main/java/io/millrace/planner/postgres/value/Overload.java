@@ -103,6 +103,11 @@ public record Overload(String name, List<Type> parameters, BiFunction<Casts, Lis
 
     /** Negative if it does not take the arguments. */
     private int score(List<Value> arguments) {
+        return score(parameters, arguments);
+    }
+
+    /** How well some arguments fit some parameters; negative if they do not. */
+    public static int score(List<Type> parameters, List<Value> arguments) {
         int score = arguments.size() == parameters.size() ? 0 : -1;
         for (int i = 0; score >= 0 && i < arguments.size(); i++) {
             Type given = arguments.get(i).type();

@@ -95,6 +95,9 @@ public record Type(Kind kind, LogicalType logical) {
         if (given instanceof NamedType named) {
             return new Type(Kind.valueOf(named.name().toUpperCase(Locale.ROOT)), named.copy(true));
         } else if (given instanceof ArrayType array) {
+            if (Matrices.isMatrix(array)) {
+                return Matrices.typeOf(of(array.getElementType()));
+            }
             return of(array.getElementType()).array();
         }
         LogicalType type = LogicalTypeUtils.removeTimeAttributes(given).copy(true);

@@ -1,4 +1,4 @@
-package io.millrace.planner.postgres;
+package io.millrace.planner.postgres.value;
 
 import io.millrace.planner.postgres.syntax.Expr;
 import java.util.ArrayList;
@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Rewrites the arguments that are not values by themselves as plain ones. */
-final class SpecialArguments {
+public final class SpecialArguments {
     private static final List<String> INTERVAL_PARTS =
             List.of("years", "months", "weeks", "days", "hours", "mins", "secs");
 
@@ -17,10 +17,12 @@ final class SpecialArguments {
 
     private SpecialArguments() {}
 
-    static List<Expr> of(Expr.Call call) {
+    public static List<Expr> of(Expr.Call call) {
         List<Expr> arguments = new ArrayList<>(call.arguments());
         if (call.name().equals("make_interval")) {
             return intervalParts(call);
+        } else if (call.name().equals("age") && arguments.size() == 1) {
+            arguments.add(0, new Expr.Call(call.at(), "current_date", List.of(), Expr.Modifiers.NONE));
         } else if (call.name().equals("xpath") && arguments.size() == 3) {
             arguments.set(2, namespaces(arguments.get(2)));
         } else if (call.name().equals("dateadd")
@@ -31,6 +33,15 @@ final class SpecialArguments {
         return arguments;
     }
 
+    /** The name before {@code =>}; empty for any other argument. */
+    public static String parameterOf(Expr argument) {
+        return argument instanceof Expr.Operator pair
+                        && pair.symbol().equals("=>")
+                        && pair.children().get(0) instanceof Expr.Name name
+                ? String.join(".", name.parts())
+                : "";
+    }
+
     /** They can be named and left out. */
     private static List<Expr> intervalParts(Expr.Call call) {
         List<Expr> arguments = call.arguments();
@@ -38,9 +49,7 @@ final class SpecialArguments {
                 Math.max(arguments.size(), INTERVAL_PARTS.size()), new Expr.Literal(call.at(), "0", false)));
         for (int i = 0; i < arguments.size(); i++) {
             Expr argument = arguments.get(i);
-            int named = argument instanceof Expr.Operator pair && pair.symbol().equals("=>")
-                    ? INTERVAL_PARTS.indexOf(Field.nameOf(pair.children().get(0)))
-                    : -1;
+            int named = INTERVAL_PARTS.indexOf(parameterOf(argument));
             parts.set(
                     named < 0 ? i : named,
                     named < 0 ? argument : argument.children().get(1));

@@ -1,0 +1,70 @@
+package io.millrace.planner.postgres.value;
+
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.planner.postgres.value.Value.kernel;
+
+import io.millrace.optimizer.logical.Scalars;
+import java.util.List;
+import org.apache.flink.table.types.logical.ArrayType;
+import org.apache.flink.table.types.logical.LogicalType;
+
+/** Arrays of two dimensions. Their kind is {@link Kind#OTHER}, so the functions of arrays refuse them unless they are listed here. */
+public final class Matrices {
+    private Matrices() {}
+
+    /** No row of one is NULL, which tells it from an array of arrays that Flink's dialect has declared. */
+    static boolean isMatrix(LogicalType type) {
+        return type instanceof ArrayType rows
+                && rows.getElementType() instanceof ArrayType row
+                && !row.isNullable()
+                && Type.of(row.getElementType()).kind().isScalar();
+    }
+
+    public static boolean isMatrix(Value value) {
+        return value.kind() == Kind.OTHER && isMatrix(value.type().logical());
+    }
+
+    public static Type typeOf(Type row) {
+        if (!row.element().kind().isScalar()) {
+            throw Invalid.unsupported("An array of arrays of " + row.element(), null);
+        }
+        return new Type(Kind.OTHER, new ArrayType(row.logical().copy(false)));
+    }
+
+    /** An array as a row of a matrix. It fails if it is NULL. */
+    public static Value row(Value array) {
+        Value checked = array.isNullable() ? kernel("matrixRow", array.type(), array) : array;
+        return Value.of(
+                Scalars.withType(
+                        checked.expression(), checked.expression().type().copy(false)),
+                array.type());
+    }
+
+    static Value of(List<Value> rows) {
+        return BuiltIns.of("ARRAY", typeOf(rows.get(0).type()), false, map(rows, Matrices::row));
+    }
+
+    private static Type rowType(Value matrix) {
+        return matrix.type().element();
+    }
+
+    /** An array of its rows, for the first of two subscripts. */
+    public static Value rows(Value matrix) {
+        return Value.of(matrix.expression(), rowType(matrix).array());
+    }
+
+    /** Its elements in one dimension; any other value as it is. */
+    public static Value flattened(Value value) {
+        return isMatrix(value) ? kernel("matrixElements", rowType(value), value) : value;
+    }
+
+    static Value length(Value matrix, Value dimension) {
+        return kernel("matrixLength", Type.INT4, matrix, dimension);
+    }
+
+    static Value text(Casts casts, Value matrix, boolean isJson) {
+        Type row = rowType(matrix);
+        return kernel(
+                "matrixText", Type.TEXT, matrix, Literals.text(row.code()), casts.zoneFor(row), Literals.bool(isJson));
+    }
+}

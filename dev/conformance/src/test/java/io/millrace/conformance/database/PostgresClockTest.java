@@ -1,0 +1,127 @@
+package io.millrace.conformance.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.planner.SqlSession;
+import io.millrace.planner.text.SqlWarning;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * While rows change and the clock advances, a view becomes what PostgreSQL answers at the clock's last reading: for the queries of
+ * {@code postgres/clock.sql}, and for random ones. {@code -Doracle.from} and {@code -Doracle.seeds} choose the latter.
+ */
+@Tag("programs")
+@Tag("slow")
+class PostgresClockTest {
+    private static final String ZONE = "America/New_York";
+    private static final Instant START = Instant.parse("2026-02-27T20:00:00Z");
+
+    /** Just before and at a midnight, within the first hour of summer time, and between two rows' timestamps. */
+    private static final List<Instant> ENDS = Stream.of(
+                    "2026-03-01T04:59:59.999Z",
+                    "2026-03-01T05:00:00Z",
+                    "2026-03-08T07:30:00Z",
+                    "2026-03-09T04:05:00Z",
+                    "2026-03-10T15:00:00Z")
+            .map(Instant::parse)
+            .toList();
+
+    private static PostgresReference postgres;
+
+    private final SqlSession session = PostgresView.session(PostgresTables.WITH_TYPED, ZONE);
+    private final List<String> differences = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws Exception {
+        postgres = new PostgresReference();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (postgres != null) {
+            postgres.close();
+        }
+    }
+
+    @Test
+    void listedViewsFollowTheClock() throws Exception {
+        session.execute(PostgresView.statement(PostgresTables.FUNCTIONS.get(0)));
+        compare(PostgresTables.lines("clock.sql"), Long.getLong("oracle.from", 1));
+    }
+
+    @Test
+    void randomViewsFollowTheClock() throws Exception {
+        long from = Long.getLong("oracle.from", 0);
+        compare(
+                LongStream.range(from, from + Integer.getInteger("oracle.seeds", 10))
+                        .mapToObj(seed -> PostgresQueryMaker.withClock(seed).query() + " /* seed " + seed + " */")
+                        .toList(),
+                from);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "now() - timestamp",
+                "date_trunc('second', now())",
+                "extract(epoch FROM now())",
+                "to_char(now(), 'HH24:MI:SS')",
+                "coalesce(timestamp, localtimestamp)"
+            })
+    void aValueThatChangesContinuouslyIsReported(String value) {
+        PostgresView view =
+                new PostgresView(session, "SELECT id, " + value + " AS v FROM t", PostgresTables.WITH_TYPED);
+
+        assertThat(view.script.warnings()).anyMatch(warning -> warning.kind() == SqlWarning.Kind.CLOCK);
+    }
+
+    private void compare(List<String> queries, long seed) throws Exception {
+        List<TableData> data = PostgresTables.dataWithTyped(seed);
+        postgres.load(data);
+        List<JsonNode> answers = new ArrayList<>();
+        for (Instant end : ENDS) {
+            answers.add(postgres.answers(
+                    queries.stream().map(query -> at(end, query)).toList(), ZONE));
+        }
+        for (int i = 0; i < queries.size(); i++) {
+            try {
+                PostgresView view = new PostgresView(session, queries.get(i), PostgresTables.WITH_TYPED);
+                assertThat(view.script.warnings()).noneMatch(warning -> warning.kind() == SqlWarning.Kind.CLOCK);
+                for (int turn = 0; turn < ENDS.size(); turn++) {
+                    JsonNode answer = answers.get(turn).get(i);
+                    NativeQuery.Cut cut = NativeQuery.Cut.inTurn(i + turn);
+                    assertThat(answer.get("error")).isNull();
+                    assertThat(view.result(data, cut, seed, START, ENDS.get(turn))
+                                    .rowDifference(answer))
+                            .as("%s, at %s", cut, ENDS.get(turn))
+                            .isEmpty();
+                }
+            } catch (RuntimeException | AssertionError e) {
+                differences.add(queries.get(i) + "\n    " + String.valueOf(e).replaceAll("\\s+", " "));
+            }
+        }
+        assertThat(String.join("\n", differences)).isEmpty();
+    }
+
+    /** PostgreSQL's clock cannot be set, so the query gets the time as a constant. */
+    private static String at(Instant time, String query) {
+        String now = "('" + time + "'::timestamptz)";
+        return query.replace("is_due(timestamp)", "timestamp < now()")
+                .replaceAll("\\bage\\((?!now\\(\\),|localtimestamp,)", "age(current_date, ")
+                .replace("'now'::text", "now()")
+                .replace("now()", now)
+                .replace("localtimestamp", "(" + now + "::timestamp)")
+                .replace("current_date", "(" + now + "::date)");
+    }
+}

@@ -1,0 +1,80 @@
+package io.millrace.app.foreign;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The first line of an imported file, which is a stored format. It tells whether the database or the user has changed the definition since.
+ *
+ * @param kind {@link #VIEW} or {@link #FUNCTION}
+ * @param definition the digest of the database's definition
+ * @param procedures the digest of the functions in other languages that a view calls
+ * @param text the digest of the rest of the file
+ */
+record ImportStamp(String server, String kind, String name, String definition, String procedures, String text) {
+    static final String VIEW = "view";
+    static final String FUNCTION = "function";
+
+    private static final int DIGEST_BYTES = 6;
+    private static final Pattern LINE = Pattern.compile(
+            "\\A\\uFEFF?-- Imported from (\\S+): (view|function) (\\S+) \\[(\\p{XDigit}+) (\\p{XDigit}+) (\\p{XDigit}+)].*\\R");
+
+    static Optional<ImportStamp> of(String file) {
+        Matcher line = LINE.matcher(file);
+        try {
+            return line.lookingAt()
+                    ? Optional.of(new ImportStamp(
+                            decoded(line.group(1)),
+                            line.group(2),
+                            decoded(line.group(3)),
+                            line.group(4),
+                            line.group(5),
+                            line.group(6)))
+                    : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // a damaged line is a comment like any other
+        }
+    }
+
+    private static String decoded(String name) {
+        return URLDecoder.decode(name, StandardCharsets.UTF_8);
+    }
+
+    private static String encoded(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8);
+    }
+
+    /** The file with a stamp. */
+    static String add(String server, String kind, String name, String definition, String procedures, String file) {
+        return "-- Imported from " + encoded(server) + ": " + kind + " " + encoded(name) + " [" + definition + " "
+                + procedures + " " + digest(file) + "]. Delete this line to stop following it.\n" + file;
+    }
+
+    /** The same file, which has this stamp, with another digest of its procedures. */
+    String withProcedures(String file, String others) {
+        return file.replaceFirst(Pattern.quote(" " + procedures + " " + text + "]"), " " + others + " " + text + "]");
+    }
+
+    /** @param file has this stamp */
+    boolean isEdited(String file) {
+        return !digest(LINE.matcher(file).replaceFirst("")).equals(text);
+    }
+
+    /** Git may have changed the line ends. */
+    static String digest(String text) {
+        try {
+            byte[] all = MessageDigest.getInstance("SHA-256")
+                    .digest(text.replace("\r\n", "\n").strip().getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(all, 0, DIGEST_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JVM has SHA-256", e);
+        }
+    }
+}
