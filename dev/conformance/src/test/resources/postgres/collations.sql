@@ -26,3 +26,6 @@ SELECT id, CASE name::caseless WHEN 'A' THEN 1 ELSE 0 END AS a, (CASE WHEN k = 1
 SELECT lower(c) AS c, n FROM (SELECT name::caseless AS c, count(*) AS n FROM typed GROUP BY 1) s
 SELECT id, word FROM t, regexp_split_to_table(name COLLATE "C", ' ') word WHERE word < 'a'
 WITH RECURSIVE r (n, c) AS (SELECT 1, 'B' COLLATE "C" UNION ALL SELECT n + 1, c || 'a' FROM r WHERE n < 3) SELECT n, c < 'a' AS less FROM r
+SELECT id, precedes(name, 'B') AS a, precedes(name, 'B' COLLATE "C") AS b, precedes(name COLLATE "sv-x-icu", 'z') AS c, bytewise(name) < 'B' AS d, label(name COLLATE "C") < 'text B' AS e FROM t
+SELECT id, word < 'B' AS a FROM names_before('f')
+SELECT id FROM names_before('a' COLLATE "C")

@@ -20,3 +20,6 @@ CREATE FUNCTION ratio_of(a int, b int) RETURNS int LANGUAGE sql AS $$ SELECT CAS
 CREATE FUNCTION doubled(key int) RETURNS numeric LANGUAGE sql RETURN 2 * total(key)
 CREATE TYPE span AS (low int, high int)
 CREATE FUNCTION spans(size int) RETURNS SETOF span LANGUAGE sql AS $$ WITH w AS (SELECT DISTINCT n FROM e) SELECT n, n + size FROM w $$
+CREATE FUNCTION precedes(a text, b text) RETURNS boolean LANGUAGE sql AS $$ SELECT a < b $$
+CREATE FUNCTION bytewise(a text) RETURNS text LANGUAGE sql AS $$ SELECT a COLLATE "C" $$
+CREATE FUNCTION names_before(bound text) RETURNS TABLE (id int, word text) LANGUAGE sql AS $$ SELECT id, name COLLATE "C" FROM t WHERE name < bound $$

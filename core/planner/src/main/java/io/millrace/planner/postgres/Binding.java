@@ -239,13 +239,15 @@ final class Binding {
 
     /** For the body of a function. Its text is another statement's, so the errors of the optimizer are shown at the call. */
     Binding forBody(SqlFunction function, Span call) {
-        return new Binding(
+        Binding body = new Binding(
                 catalog,
                 settings,
                 span -> places.apply(call),
                 inputs == null ? null : inputs.withoutArguments(),
                 this,
                 function);
+        body.casts.differences().reportTo(casts.differences(), call);
+        return body;
     }
 
     /** The catalog's name for one in the body of a function; the written one if it does not exist. */

@@ -27,6 +27,7 @@ import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.BuiltIns;
+import io.millrace.planner.postgres.value.Collations;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
@@ -121,14 +122,20 @@ final class SqlCall {
             Value result = asExpression(body, arguments)
                     .orElseGet(
                             () -> binding.defer(() -> subqueries.scalar(asOneColumn(rows(keepsConstants, List.of())))));
-            return definition.isStrict() && !arguments.isEmpty()
-                    ? BuiltIns.choice(
-                            binding.operators.connected(
-                                    "or", map(arguments, each -> BuiltIns.test("IS NULL", each.value()))),
-                            Literals.of(null, result.type()),
-                            result)
-                    : result;
+            return collated(
+                    definition.isStrict() && !arguments.isEmpty()
+                            ? BuiltIns.choice(
+                                    binding.operators.connected(
+                                            "or", map(arguments, each -> BuiltIns.test("IS NULL", each.value()))),
+                                    Literals.of(null, result.type()),
+                                    result)
+                            : result);
         });
+    }
+
+    /** A result has the collation of the arguments, whatever the body selects. */
+    private Value collated(Value result) {
+        return Collations.derived(result, map(given, Argument::value));
     }
 
     /**
@@ -223,9 +230,11 @@ final class SqlCall {
                             ? elements(body, map(own, Argument::value))
                             : own.get(0).value();
             TypeName type = definition.types().get(position);
-            Value typed = FunctionMatch.isPolymorphic(type)
-                    ? body.casts.resolved(value)
-                    : body.casts.exactly(value, body.casts.type(type).unmodified());
+            Value typed = Collations.inherited(
+                    FunctionMatch.isPolymorphic(type)
+                            ? body.casts.resolved(value)
+                            : body.casts.exactly(value, body.casts.type(type).unmodified()),
+                    map(arguments, Argument::value));
             return new Argument(
                     name,
                     keepsConstants && typed.isConstant() ? typed : Value.of(typed.expression(), typed.type()),
@@ -343,13 +352,17 @@ final class SqlCall {
         } else if (results.isEmpty()) {
             List<Statement.Column> outputs = definition.query().outputs();
             return List.of(new Field(
-                    outputs.isEmpty() ? "" : outputs.get(0).name(), result(body, values.get(0), definition.result())));
+                    outputs.isEmpty() ? "" : outputs.get(0).name(),
+                    Collations.inherited(
+                            result(body, values.get(0), definition.result()), map(given, Argument::value))));
         }
         return zip(
                 results,
                 values,
                 (result, value) -> new Field(
-                        result.name(), result(body, value, result.value().type().unmodified())));
+                        result.name(),
+                        Collations.inherited(
+                                result(body, value, result.value().type().unmodified()), List.of(result.value()))));
     }
 
     /** Several columns become a row. */

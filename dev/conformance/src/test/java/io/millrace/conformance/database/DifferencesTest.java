@@ -87,6 +87,16 @@ class DifferencesTest {
     }
 
     @Test
+    void soIsOneInTheBodyOfAFunction() {
+        SESSION.execute(
+                PostgresView.statement("CREATE FUNCTION shown(x numeric) RETURNS text LANGUAGE sql RETURN x::text"));
+        PlannedScript script = plan(SESSION, "SELECT id,\n  shown(free) FROM t");
+        assertThat(differences(script))
+                .containsExactly("'v' may differ from PostgreSQL: " + Difference.FREE_SCALE_AS_TEXT.reason());
+        assertThat(script.warnings().get(0).render()).startsWith("test:2:3: warning");
+    }
+
+    @Test
     void soIsOneOfAPlainViewThatIsRead() {
         SESSION.execute(PostgresView.statement("CREATE VIEW labels AS\nSELECT id,\n  free::text AS label FROM t"));
         PlannedScript script = plan(SESSION, "SELECT * FROM labels");

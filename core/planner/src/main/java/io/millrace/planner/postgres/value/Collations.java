@@ -78,6 +78,20 @@ public final class Collations {
         return derived.isExplicit ? value.from(Value.Origin.COLLATE, List.of()) : value;
     }
 
+    /** The same for a parameter or a column, whose collation is never explicit. */
+    public static Value inherited(Value value, List<Value> operands) {
+        if (value.type().scalar().kind() != Kind.TEXT) {
+            return value;
+        }
+        Value typed = retyped(value, derive(operands).text);
+        if (typed.origin() != Value.Origin.COLLATE) {
+            return typed;
+        }
+        return typed.isConstant()
+                ? Literals.of(typed.value(), typed.type())
+                : Value.of(typed.expression(), typed.type());
+    }
+
     /** The common type of some values, with their common collation if it is text. */
     static Type common(Type type, List<Value> values) {
         if (type.scalar().kind() != Kind.TEXT) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the {@link Difference}s of one statement while it is bound, each at its first place. */
 public final class Differences {
@@ -48,15 +49,27 @@ public final class Differences {
     private static final Set<String> FLOAT_SUMS =
             Set.of("sum", "avg", "variance", "var_samp", "var_pop", "stddev", "stddev_samp", "stddev_pop");
 
-    private final Map<Difference, Span> found = new EnumMap<>(Difference.class);
+    private Map<Difference, Span> found = new EnumMap<>(Difference.class);
     private final Deque<Span> open = new ArrayDeque<>();
     private Span last = new Span(0, 0);
 
     /** Expressions whose text has one scale here, and one for each row in PostgreSQL. */
-    private final Set<Expression> rescaled = new HashSet<>();
+    private Set<Expression> rescaled = new HashSet<>();
 
-    private final Set<Expression> floatSums = new HashSet<>();
-    private final Set<Expression> jsonOfRows = new HashSet<>();
+    private Set<Expression> floatSums = new HashSet<>();
+    private Set<Expression> jsonOfRows = new HashSet<>();
+
+    /** In the body of a function, the outermost call. */
+    private @Nullable Span call;
+
+    /** For the body of a function, whose differences are those of its call. */
+    public void reportTo(Differences caller, Span place) {
+        call = caller.call == null ? place : caller.call;
+        found = caller.found;
+        rescaled = caller.rescaled;
+        floatSums = caller.floatSums;
+        jsonOfRows = caller.jsonOfRows;
+    }
 
     /** Begins an expression. */
     public void enter(Span place) {
@@ -73,7 +86,7 @@ public final class Differences {
 
     /** At the expression that is being bound; between two, as for a sort key, at the last one. */
     void note(Difference difference) {
-        found.putIfAbsent(difference, open.isEmpty() ? last : open.element());
+        found.putIfAbsent(difference, call != null ? call : open.isEmpty() ? last : open.element());
     }
 
     private void noteIf(boolean holds, Difference difference) {
