@@ -16,12 +16,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A running project that gets transfers all the time, and what its tables have to show wherever their pipelines run. */
 final class MovingProject implements AutoCloseable {
-    private static final int PIPELINES = 7;
+    private static final int PIPELINES = 9;
     private static final int PAYERS = 7;
     private static final int PAYEES = 11;
 
@@ -43,6 +44,9 @@ final class MovingProject implements AutoCloseable {
     private int sent;
     private long fee = 1;
     private long bonus;
+    private int filterEdits;
+    private boolean hasExpired;
+    private int addedViews;
 
     /** @param options for {@code millrace up} */
     MovingProject(Path folder, String... options) throws Exception {
@@ -87,11 +91,35 @@ final class MovingProject implements AutoCloseable {
     }
 
     private void writeBooks() throws Exception {
-        CommandRun.file(folder, "books.sql", CHECKPOINTS + """
+        CommandRun.file(
+                folder,
+                "books.sql",
+                CHECKPOINTS
+                        + """
                 CREATE MATERIALIZED VIEW debits AS SELECT payer, SUM(cents) AS cents, COUNT(DISTINCT payee) AS payees FROM transfers GROUP BY payer;
                 CREATE MATERIALIZED VIEW credits AS SELECT payee, SUM(cents) AS cents FROM transfers GROUP BY payee;
                 CREATE MATERIALIZED VIEW turnover AS SELECT SUM(cents) + %d AS cents FROM debits;
-                CREATE MATERIALIZED VIEW charged AS SELECT d.payer, d.cents * f.fee AS cents FROM debits d JOIN fees f ON f.payer = d.payer;""".formatted(bonus));
+                CREATE MATERIALIZED VIEW charged AS SELECT d.payer, d.cents * f.fee AS cents FROM debits d JOIN fees f ON f.payer = d.payer;
+                CREATE MATERIALIZED VIEW picked AS SELECT payee, SUM(cents) AS cents FROM transfers WHERE cents > %d AND payee <> %d GROUP BY payee;
+                CREATE MATERIALIZED VIEW picked_total AS SELECT COUNT(*) AS n, SUM(cents) AS cents FROM picked;
+                """.formatted(bonus, floor(), leftOutPayee())
+                        + IntStream.rangeClosed(1, addedViews)
+                                .mapToObj(view ->
+                                        "CREATE MATERIALIZED VIEW both_%d AS SELECT SUM(cents) * %1$d AS cents FROM (SELECT cents FROM debits UNION ALL SELECT cents FROM picked);%n"
+                                                .formatted(view))
+                                .collect(Collectors.joining()));
+    }
+
+    private long floor() {
+        return 20L * filterEdits;
+    }
+
+    private int leftOutPayee() {
+        return filterEdits % PAYEES;
+    }
+
+    synchronized int sent() {
+        return sent;
     }
 
     RunningFolder server() {
@@ -145,6 +173,23 @@ final class MovingProject implements AutoCloseable {
         writeBooks();
     }
 
+    /** Whether {@link #editFilter} can be applied. */
+    boolean hasAllTransfers() {
+        return !hasExpired;
+    }
+
+    /** An edit that needs all events again. It removes a row of a view that another one reads, adds one, and changes the rest. */
+    void editFilter() throws Exception {
+        filterEdits++;
+        writeBooks();
+    }
+
+    /** Adds a view over two others to books.sql. */
+    void addView() throws Exception {
+        addedViews++;
+        writeBooks();
+    }
+
     void raiseFee() throws SQLException {
         execute("UPDATE fees SET fee = " + ++fee);
     }
@@ -152,6 +197,7 @@ final class MovingProject implements AutoCloseable {
     synchronized void expireTransfers() throws Exception {
         assertRight();
         up.expire("transfers");
+        hasExpired = true;
     }
 
     /** While transfers arrive, each statement sees the books at one point. They must not be split between two places. */
@@ -176,6 +222,20 @@ final class MovingProject implements AutoCloseable {
         up.awaitRows("turnover", String.valueOf(cents + bonus));
         up.awaitRows("charged", "1 " + sumOf(PAYERS, 1) * fee);
         up.awaitRows("gap", "0");
+        Map<Integer, Long> picked = IntStream.rangeClosed(1, sent)
+                .filter(id -> centsOf(id) > floor() && id % PAYEES != leftOutPayee())
+                .boxed()
+                .collect(Collectors.groupingBy(id -> id % PAYEES, Collectors.summingLong(MovingProject::centsOf)));
+        long pickedCents = picked.values().stream().mapToLong(Long::longValue).sum();
+        up.awaitRows(
+                "picked",
+                picked.entrySet().stream()
+                        .map(row -> row.getKey() + " " + row.getValue())
+                        .toArray(String[]::new));
+        up.awaitRows("picked_total", picked.size() + " " + pickedCents);
+        for (int view = 1; view <= addedViews; view++) {
+            up.awaitRows("both_" + view, String.valueOf((cents + pickedCents) * view));
+        }
         up.awaitRows("copied", copied + " " + copied);
     }
 

@@ -17,7 +17,6 @@ import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -60,13 +59,13 @@ final class DeployedJob implements Job {
 
     /** Writes the job's query to a folder, which has to be on the class path of the process that starts it. */
     static void describe(PlannedScript planned, String broker, Path folder) throws IOException, InterruptedException {
-        JobPipeline.Tables noServedTables = new JobPipeline.Tables(Map.of(), Map.of(), Set.of(), Set.of());
         JobSpec spec = new JobSpec(
                 PIPELINE,
                 broker,
                 Map.of(),
                 ZoneId.systemDefault().getId(),
-                List.of(new JobSpec.Pipeline(PIPELINE, planned, noServedTables)));
+                List.of(new JobSpec.Pipeline(PIPELINE, planned, JobPipeline.Tables.NONE)),
+                List.of());
         Path file = folder.resolve(JobSpec.FILE);
         Files.createDirectories(file.getParent());
         Json.mapper().writeValue(file.toFile(), spec);

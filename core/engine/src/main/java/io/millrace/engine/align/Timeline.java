@@ -218,13 +218,6 @@ public final class Timeline {
         }
     }
 
-    /** Whether some pipelines have committed all that those of others have published which they read. */
-    public synchronized boolean haveTakenLastPoints(Set<String> readers, Set<String> writers) {
-        return readers.stream()
-                .flatMap(name -> versionsOf(name).stream())
-                .allMatch(member -> member.hasTakenLastPoints(writers));
-    }
-
     private void resume(Set<String> pipelines) {
         pipelines.forEach(pipeline -> versionsOf(pipeline).forEach(member -> member.setFrozen(false)));
         wakeAll(pipelines);

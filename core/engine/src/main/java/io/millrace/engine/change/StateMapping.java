@@ -100,7 +100,7 @@ public final class StateMapping {
     }
 
     /** Whether the state fits the new version as it is. */
-    boolean isIdentity() {
+    public boolean isIdentity() {
         return from.graph().keys().equals(to.graph().keys())
                 && newNodes()
                         .allMatch(node -> isExact(node)

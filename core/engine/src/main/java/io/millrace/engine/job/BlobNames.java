@@ -35,6 +35,21 @@ final class BlobNames {
         return sources(pipeline) + source;
     }
 
+    /** In the tail, followed by the name of a file of a {@link io.millrace.engine.journal.RowJournal}. */
+    static String journals(int pipeline) {
+        return of(pipeline) + "journal/";
+    }
+
+    /** In the tail, without content: the pipeline's {@link TableSwitch} may be unfinished. */
+    static String switching(int pipeline) {
+        return of(pipeline) + "switch";
+    }
+
+    /** Like {@link #journals}, of the version that the switch replaces. */
+    static String previousJournals(int pipeline) {
+        return switching(pipeline) + "/";
+    }
+
     static String sources(int pipeline) {
         return of(pipeline) + "source/";
     }

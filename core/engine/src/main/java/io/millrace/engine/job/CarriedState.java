@@ -1,12 +1,11 @@
 package io.millrace.engine.job;
 
-import io.millrace.data.ErrorCode;
-import io.millrace.data.MillraceException;
+import static java.util.Objects.requireNonNull;
+
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,15 +13,18 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of pipelines on its way from one job to the next, in storage that all tasks share. Each task writes and reads only its own lanes.
- * Both jobs must have the same number of lanes, and the same {@linkplain TableLink links} to the pipeline.
+ * Both jobs must have the same number of lanes. A source that was {@linkplain TableLink linked} must be so again.
  *
- * <p>There is a file {@code PIPELINE-PLACE-LANE} for each pipeline, stage and lane. It has a version, then pieces of blobs, each with its name and
+ * <p>There is a file {@code PIPELINE-PLACE-LANE} for each pipeline, stage and lane, and {@code PIPELINE-journals} for the tail. Each has a version, then pieces of blobs, each with its name and
  * length, then an empty name and a CRC32C. The blobs are those of a state folder, so that a later release can read them.
  */
 public final class CarriedState {
@@ -36,12 +38,39 @@ public final class CarriedState {
         OutputStream create(String name) throws IOException;
 
         InputStream open(String name) throws IOException;
+
+        boolean has(String name) throws IOException;
     }
 
-    /** The pipelines, by index, whose state an export writes to a folder and not to the {@link JobLog}. */
-    public record Export(Folder folder, Set<Integer> pipelines) {
-        boolean has(String blob) {
-            return pipelines.stream().anyMatch(pipeline -> blob.startsWith(BlobNames.of(pipeline)));
+    /**
+     * What an export writes to a folder and not to the {@link JobLog}, by index of the pipelines.
+     *
+     * @param folder null if there are none
+     * @param replaced those of which the successor needs only the journals
+     */
+    public record Export(@Nullable Folder folder, Set<Integer> pipelines, Set<Integer> replaced) {
+        public static final Export NOTHING = new Export(null, Set.of(), Set.of());
+
+        /** Whether nobody needs the state of a pipeline's operators. */
+        boolean discards(JobPlan plan, int pipeline) {
+            return replaced.contains(pipeline)
+                    || (plan.pipeline(pipeline).isCandidate() && !pipelines.contains(pipeline));
+        }
+
+        /** Whether a blob goes to the log. */
+        boolean returns(JobPlan plan, String blob) {
+            return IntStream.range(0, plan.size())
+                    .filter(pipeline -> pipelines.contains(pipeline) || discards(plan, pipeline))
+                    .noneMatch(pipeline -> blob.startsWith(BlobNames.of(pipeline)));
+        }
+
+        void writeJournals(Blobs tail) throws IOException {
+            for (int pipeline :
+                    Stream.concat(pipelines.stream(), replaced.stream()).toList()) {
+                try (OutputStream file = requireNonNull(folder).create(journalsName(pipeline))) {
+                    CarriedState.write(tail, pipeline, file);
+                }
+            }
         }
 
         /** The blobs must have no logs. */
@@ -51,7 +80,8 @@ public final class CarriedState {
                     continue;
                 }
                 for (Map.Entry<Integer, Blobs> lane : lanes.entrySet()) {
-                    try (OutputStream file = folder.create(fileName(pipeline, plan, pipeline, stage, lane.getKey()))) {
+                    try (OutputStream file = requireNonNull(folder)
+                            .create(fileName(pipeline, placeOf(plan, pipeline, stage), lane.getKey()))) {
                         CarriedState.write(lane.getValue(), pipeline, file);
                     }
                 }
@@ -60,16 +90,27 @@ public final class CarriedState {
     }
 
     /** A stage has another number in the next job if the pipelines before this one have changed. */
-    private static String fileName(int indexInWriter, JobPlan plan, int pipeline, int stage, int lane) {
-        return indexInWriter + "-" + (stage == 0 ? 0 : plan.levelIn(pipeline, stage) + 1) + "-" + lane;
+    static int placeOf(JobPlan plan, int pipeline, int stage) {
+        return stage == 0 ? 0 : plan.levelIn(pipeline, stage) + 1;
+    }
+
+    static String fileName(int indexInWriter, int place, int lane) {
+        return indexInWriter + "-" + place + "-" + lane;
+    }
+
+    static String journalsName(int indexInWriter) {
+        return indexInWriter + "-journals";
     }
 
     static void write(Blobs lane, int pipeline, OutputStream file) throws IOException {
         CheckedOutputStream checked = new CheckedOutputStream(new BufferedOutputStream(file), new CRC32C());
         DataOutputStream out = new DataOutputStream(checked);
         out.writeInt(VERSION);
-        for (String prefix :
-                List.of(BlobNames.parts(pipeline), BlobNames.files(pipeline), BlobNames.sources(pipeline))) {
+        for (String prefix : List.of(
+                BlobNames.parts(pipeline),
+                BlobNames.files(pipeline),
+                BlobNames.sources(pipeline),
+                BlobNames.journals(pipeline))) {
             for (String blob : lane.names(prefix)) {
                 String name = blob.substring(BlobNames.of(pipeline).length());
                 try (OutputStream pieces = StateChunk.divide((bytes, index) -> writePiece(out, name, bytes))) {
@@ -92,32 +133,14 @@ public final class CarriedState {
         }
     }
 
-    /**
-     * Gives a task that starts without a checkpoint the state of one pipeline.
-     *
-     * @param indexInWriter the pipeline's index in the job that has written the folder
-     */
-    public static void read(Folder folder, int indexInWriter, JobPlan plan, int pipeline, int stage, BlobStore store)
-            throws IOException {
-        if (plan.levelIn(pipeline, stage) < 0) {
-            return;
-        }
-        for (Map.Entry<Integer, Blobs> lane : store.byLane().entrySet()) {
-            String name = fileName(indexInWriter, plan, pipeline, stage, lane.getKey());
-            try (InputStream file = folder.open(name)) {
-                read(file, pipeline, lane.getValue());
-            } catch (IOException e) {
-                throw new MillraceException(
-                        ErrorCode.IO,
-                        "The state of " + plan.pipeline(pipeline).name() + " cannot be read from file " + name + " in "
-                                + folder + ": " + (e instanceof EOFException ? "it is incomplete" : e.getMessage()),
-                        "All TaskManagers must be able to read the folder for savepoints.",
-                        e);
-            }
-        }
+    /** Receives the pieces of blobs, whose names lack the pipeline's prefix. */
+    @FunctionalInterface
+    interface Pieces {
+        /** @param bytes valid during the call */
+        void accept(String name, byte[] bytes, int length) throws IOException;
     }
 
-    static void read(InputStream file, int pipeline, Blobs lane) throws IOException {
+    static void read(InputStream file, Pieces pieces) throws IOException {
         CheckedInputStream checked = new CheckedInputStream(new BufferedInputStream(file), new CRC32C());
         DataInputStream in = new DataInputStream(checked);
         int version = in.readInt();
@@ -131,7 +154,7 @@ public final class CarriedState {
                 throw new IOException("it is damaged");
             }
             in.readFully(bytes, 0, length);
-            lane.append(BlobNames.of(pipeline) + name, bytes, length);
+            pieces.accept(name, bytes, length);
         }
         int expected = (int) checked.getChecksum().getValue();
         if (in.readInt() != expected) {

@@ -165,17 +165,24 @@ public final class Conductor implements AutoCloseable {
                     state.clockMillis(),
                     Map.of(),
                     null,
+                    -1,
                     false);
         }
         state = new State(
                 state.epoch() + 1, Math.max(state.clockMillis(), System.currentTimeMillis()), state.imported());
+        // Readers go first, so that they have the rows in a topic before those that its writer computes from its own
+        // backlog.
+        int backlogOf = IntStream.range(0, plan.size())
+                .filter(index -> pipelines.get(index).hasBacklog())
+                .max()
+                .orElse(-1);
         Map<Integer, Tick.ForPipeline> next = new HashMap<>();
         for (int index = 0; index < plan.size(); index++) {
-            next.put(index, pipelines.get(index).next());
+            next.put(index, pipelines.get(index).next(backlogOf >= 0));
         }
         next.values().removeIf(Tick.ForPipeline.NOTHING::equals);
-        hasSentLast = pipelines.stream().allMatch(PipelineFeedback::haveAllEnded);
-        return new Tick(id, Tick.Kind.RUN, state.epoch(), state.clockMillis(), next, cut, hasSentLast);
+        hasSentLast = backlogOf < 0 && pipelines.stream().allMatch(PipelineFeedback::haveAllEnded);
+        return new Tick(id, Tick.Kind.RUN, state.epoch(), state.clockMillis(), next, cut, backlogOf, hasSentLast);
     }
 
     private void begin(Tick tick, Consumer<ByteBuffer> out) {

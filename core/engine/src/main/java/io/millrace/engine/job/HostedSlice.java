@@ -1,6 +1,7 @@
 package io.millrace.engine.job;
 
 import io.millrace.data.BatchCodec;
+import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Source;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.GraphNode;
@@ -35,6 +36,7 @@ final class HostedSlice implements AutoCloseable {
     private final LaneFrontiers storedFrontiers;
     private final SliceOutput output;
     private final LinkedInput linked;
+    private final LinkBacklog backlog;
     private final boolean reportsSplits;
     private final Map<Integer, Long> reportedWatermarks = new HashMap<>();
     private final Set<Integer> ownSources = new TreeSet<>();
@@ -48,7 +50,7 @@ final class HostedSlice implements AutoCloseable {
     private @Nullable SliceInput input;
 
     /** @param start the first round, which says where the restored state is */
-    HostedSlice(Stage.Context context, int pipeline, Tick start) {
+    HostedSlice(Stage.Context context, int pipeline, Tick start) throws IOException {
         this.context = context;
         this.plan = context.plan();
         this.pipeline = pipeline;
@@ -66,13 +68,13 @@ final class HostedSlice implements AutoCloseable {
         this.slice = new GraphSlice(plan.graph(pipeline), setup, context.budget(), codec, state);
         this.output = new SliceOutput(context, pipeline);
         this.reportsSplits = level == 0 && new SplitAlignment(plan.graph(pipeline)).isAsked();
-        this.linked = new LinkedInput(
-                plan.links().stream()
-                        .filter(link -> link.reader() == pipeline
-                                && plan.stageOf(pipeline, 0) == context.stage()
-                                && context.lanes().contains(plan.laneOfSource(pipeline, link.source())))
-                        .toList(),
-                codec);
+        List<TableLink> links = plan.links().stream()
+                .filter(link -> link.reader() == pipeline
+                        && plan.stageOf(pipeline, 0) == context.stage()
+                        && context.lanes().contains(plan.laneOfSource(pipeline, link.source())))
+                .toList();
+        this.linked = new LinkedInput(links, codec);
+        this.backlog = new LinkBacklog(plan, pipeline, links, storedFrontiers);
     }
 
     /** Restores the state, and starts to read. */
@@ -118,6 +120,10 @@ final class HostedSlice implements AutoCloseable {
         return pipeline;
     }
 
+    boolean isCandidate() {
+        return plan.pipeline(pipeline).isCandidate();
+    }
+
     GraphSlice slice() {
         return slice;
     }
@@ -149,7 +155,11 @@ final class HostedSlice implements AutoCloseable {
     }
 
     /** Runs an epoch, whose rows from outside it has been given. */
-    void run(Tick tick) {
+    void run(Tick tick) throws InterruptedException {
+        boolean readsBacklog = tick.backlogOf() == pipeline && !backlog.isEmpty();
+        if (readsBacklog) {
+            backlog.feed(slice);
+        }
         linked.feed(slice, tick.of(pipeline).endedSources());
         long begunNanos = System.nanoTime();
         List<GraphSlice.SinkRows> written = slice.run(
@@ -160,9 +170,13 @@ final class HostedSlice implements AutoCloseable {
                                 lane,
                                 new Message(Message.Type.SLICE, plan.stageOf(pipeline, level), pipeline, rows, body)));
         state.addWork(System.nanoTime() - begunNanos);
-        output.sendDeadLetters(tick.epoch(), input == null ? slice.takeDeadLetters() : input.takeDeadLetters(slice));
+        output.sendDeadLetters(tick.epoch(), readsBacklog ? backlog.endEpoch(slice) : takeDeadLetters());
         written.forEach(rows -> output.send(tick.epoch(), rows));
         output.endEpoch(tick.epoch(), slice);
+    }
+
+    private List<DeadLetter> takeDeadLetters() {
+        return input == null ? slice.takeDeadLetters() : input.takeDeadLetters(slice);
     }
 
     Report.OfPipeline report(Tick tick) {
@@ -180,7 +194,12 @@ final class HostedSlice implements AutoCloseable {
         }
         if (input == null) {
             return new Report.OfPipeline(
-                    Set.of(), Set.of(), moved, reportsSplits ? slice.splitCounters() : List.of(), slice.idleness());
+                    Set.of(),
+                    Set.of(),
+                    moved,
+                    reportsSplits ? slice.splitCounters() : List.of(),
+                    slice.idleness(),
+                    !backlog.isEmpty());
         }
         Set<Integer> unread = tick.kind() == Tick.Kind.RUN ? input.unreadSources() : ownSources;
         return new Report.OfPipeline(
@@ -188,7 +207,8 @@ final class HostedSlice implements AutoCloseable {
                 unread,
                 moved,
                 reportsSplits ? slice.splitCounters() : List.of(),
-                slice.idleness());
+                slice.idleness(),
+                false);
     }
 
     /** Sends the tail its part of a checkpoint. */
@@ -254,6 +274,7 @@ final class HostedSlice implements AutoCloseable {
     void checkpoint(long id) {
         state.save(slice);
         storedFrontiers.save(frontiers);
+        backlog.save();
         uncommitted.put(id, frontiers);
     }
 
@@ -269,7 +290,7 @@ final class HostedSlice implements AutoCloseable {
     public void close() {
         CloseSteps.runAll(
                 input == null
-                        ? List.of(slice::close, output::close)
+                        ? List.of(backlog::close, slice::close, output::close)
                         : List.of(input::close, slice::close, output::close));
     }
 }

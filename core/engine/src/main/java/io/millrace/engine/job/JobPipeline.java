@@ -9,6 +9,7 @@ import io.millrace.engine.run.DataflowPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -19,6 +20,8 @@ import java.util.function.Supplier;
  * @param position where its state was when the job took it over
  * @param laneOffset decides the lanes of the sources that are not divided
  * @param deadLetters opens the destination of its dead letters
+ * @param isCandidate whether it is a new version that catches up beside the others. Its rows go only to journals, until a later job
+ *     {@linkplain TableSwitch switches} its tables
  */
 public record JobPipeline(
         Lineage lineage,
@@ -27,21 +30,40 @@ public record JobPipeline(
         List<Transition.Skip> skips,
         int laneOffset,
         Tables tables,
-        Supplier<DeadLetters> deadLetters) {
+        Supplier<DeadLetters> deadLetters,
+        boolean isCandidate) {
     /**
      * @param read the topic of each served table that it reads whole and without an end
      * @param written the topic of each served table that it writes
      * @param folded the sinks that need only the last change of each key in a checkpoint
      * @param gated the sources that are read only up to an {@link InputCut}, unless the job writes them itself
+     * @param keyed the sinks outside Millrace whose rows are upserted and deleted by key; null in the jars of earlier releases
      */
     public record Tables(
-            Map<String, String> read, Map<String, String> written, Set<String> folded, Set<String> gated) {}
+            Map<String, String> read,
+            Map<String, String> written,
+            Set<String> folded,
+            Set<String> gated,
+            Set<String> keyed) {
+        public static final Tables NONE = new Tables(Map.of(), Map.of(), Set.of(), Set.of(), Set.of());
+
+        public Tables {
+            keyed = keyed == null ? Set.of() : keyed;
+        }
+
+        /** The same if the tables in these topics are read without cuts. */
+        public Tables withoutGates(Set<String> topics) {
+            Set<String> left = new TreeSet<>(gated);
+            left.removeIf(table -> topics.contains(read.getOrDefault(table, "")));
+            return new Tables(read, written, folded, left, keyed);
+        }
+    }
 
     public String name() {
         return lineage.pipeline();
     }
 
     JobPipeline from(DataflowPosition other) {
-        return new JobPipeline(lineage, compiler, other, skips, laneOffset, tables, deadLetters);
+        return new JobPipeline(lineage, compiler, other, skips, laneOffset, tables, deadLetters, isCandidate);
     }
 }

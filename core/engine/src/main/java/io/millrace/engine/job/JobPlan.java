@@ -3,20 +3,24 @@ package io.millrace.engine.job;
 import io.millrace.data.BatchCodec;
 import io.millrace.data.Limits;
 import io.millrace.dataflow.Connectors;
+import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.Source;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.run.DataflowPosition;
 import io.millrace.engine.run.InstanceId;
 import io.millrace.engine.run.Lanes;
 import io.millrace.engine.run.PartName;
+import io.millrace.engine.run.TableCalls;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +92,9 @@ public final class JobPlan {
             return;
         }
         for (int writer = 0; writer < reader; writer++) {
+            if (pipeline(writer).isCandidate() != pipeline(reader).isCandidate()) {
+                continue; // a candidate needs all rows of a table, and nobody else may see its own
+            }
             Map<String, String> written = pipeline(writer).tables().written();
             List<GraphNode.SinkNode> sinks = graph(writer).sinks().stream()
                     .filter(sink -> topic.equals(written.get(sink.table())))
@@ -187,6 +194,13 @@ public final class JobPlan {
         return links;
     }
 
+    /** By linked source of a pipeline, the index of the one that writes its table. */
+    public Map<Integer, Integer> linkedWriters(int reader) {
+        return links.stream()
+                .filter(link -> link.reader() == reader)
+                .collect(Collectors.toMap(TableLink::source, TableLink::writer));
+    }
+
     @Nullable
     TableLink linkTo(int reader, int source) {
         return links.stream()
@@ -216,6 +230,30 @@ public final class JobPlan {
     /** A source that the caller may read, and has to close. */
     public Source createSource(GraphNode.SourceNode node) {
         return node.source() instanceof TemplateConnectors.SourceTemplate template ? template.create() : node.source();
+    }
+
+    /** The position of a source that has read all that its topics have now. */
+    public Frontier endOf(int pipeline, int index) {
+        GraphNode.SourceNode node =
+                (GraphNode.SourceNode) graph(pipeline).nodes().get(index);
+        try (Source source = createSource(node)) {
+            List<LogEnds> ends = TableCalls.read(node.table(), source::logEnds);
+            Map<String, Long> positions = new TreeMap<>();
+            ends.forEach(log -> positions.putAll(log.positions()));
+            return new Frontier(positions, Map.of(), source.notesAt(ends));
+        }
+    }
+
+    /** The tables of a pipeline whose rows the tail keeps in {@link TailJournals}. It does not see those of a divided sink. */
+    List<String> journaledTables(int index) {
+        JobPipeline own = pipeline(index);
+        return graph(index).sinks().stream()
+                .map(GraphNode.SinkNode::table)
+                .distinct()
+                .filter(table -> own.isCandidate() || own.tables().keyed().contains(table))
+                .filter(table ->
+                        graph(index).sinksOf(table).stream().noneMatch(sink -> isSinkDivided(index, sink.index())))
+                .toList();
     }
 
     Sink createSink(GraphNode.SinkNode node) {
@@ -280,6 +318,7 @@ public final class JobPlan {
     boolean isSinkDivided(int pipeline, int index) {
         GraphNode.SinkNode sink = (GraphNode.SinkNode) graph(pipeline).nodes().get(index);
         return sink.sink().isDivisible()
+                && !pipeline(pipeline).isCandidate()
                 && (sink.rows().key().isEmpty() || !sink.rows().isInsertOnly())
                 && !isGated();
     }

@@ -2,6 +2,7 @@ package io.millrace.engine.job;
 
 import io.millrace.dataflow.LogEnds;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,8 @@ public record JobStatus(
      * @param offsets how far the other partitions are included, by {@link io.millrace.engine.align.SplitState#keyOf key}
      * @param tables by topic; only those whose sinks can tell where their rows end
      * @param refusedRows by pipeline and table, how many rows the destinations of the tail have refused
+     * @param haveCandidatesCaughtUp see {@link JobPipeline#isCandidate}
+     * @param journals by pipeline, the sinks whose rows the job knows; null from a job of an earlier release
      */
     public record Point(
             long epoch,
@@ -42,9 +45,15 @@ public record JobStatus(
             @Nullable String cut,
             Map<String, Long> offsets,
             Map<String, Table> tables,
-            Map<String, Map<String, Long>> refusedRows) {
+            Map<String, Map<String, Long>> refusedRows,
+            boolean haveCandidatesCaughtUp,
+            Map<String, Set<String>> journals) {
         /** In place of the epoch, for a job that must not start again: no state is as new. */
         public static final long TAKEN_BACK = Long.MAX_VALUE;
+
+        public Point {
+            journals = journals == null ? Map.of() : journals;
+        }
     }
 
     public record Table(LogEnds ends, long watermarkMillis) {}

@@ -61,6 +61,10 @@ final class LaneFrontiers {
                 .collect(Collectors.toSet()));
     }
 
+    void remove(int source) {
+        blobs.values().forEach(lane -> lane.remove(BlobNames.source(pipeline, source)));
+    }
+
     void save(Map<Integer, Frontier> frontiers) {
         blobs.forEach((lane, own) -> frontiers.forEach((source, frontier) -> {
             Frontier part = inLane(plan, pipeline, source, frontier, lane);

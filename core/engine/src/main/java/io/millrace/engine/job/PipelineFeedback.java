@@ -57,10 +57,14 @@ final class PipelineFeedback {
                 : writer.sources.stream().allMatch(writer::isRead);
     }
 
-    /** For the next epoch, once all tasks have reported. */
-    Tick.ForPipeline next() {
+    boolean hasBacklog() {
+        return last.hasBacklog();
+    }
+
+    /** For the next epoch, once all tasks have reported. No source ends while any backlog is read. */
+    Tick.ForPipeline next(boolean readsBacklog) {
         Set<Integer> ended = sources.stream()
-                .filter(this::hasEnded)
+                .filter(source -> !readsBacklog && hasEnded(source))
                 .filter(announcedEnds::add)
                 .collect(Collectors.toSet());
         boolean isLoading = !loaded.tables().stream().allMatch(this::isRead);

@@ -19,16 +19,21 @@ record Report(Input input, Map<Integer, OfPipeline> pipelines) {
      * @param isReady whether all its readers have opened their splits
      * @param isWhole whether the gated sources have reached the tick's cut
      * @param isAligned whether all readers of a partition are at the same offset
+     * @param haveCandidatesCaughtUp whether they are about as far as the other pipelines
      * @param mostRows the most that one source has given in this epoch
      */
-    record Input(boolean isReady, boolean isWhole, boolean isAligned, long mostRows) {
-        static final Input NONE = new Input(true, true, true, 0);
+    record Input(boolean isReady, boolean isWhole, boolean isAligned, boolean haveCandidatesCaughtUp, long mostRows) {
+        static final Input NONE = new Input(true, true, true, true, 0);
+
+        /** Of an epoch that reads a {@link LinkBacklog}: its tables disagree, and the next one follows at once. */
+        static final Input OF_BACKLOG = new Input(true, false, false, false, Long.MAX_VALUE);
 
         Input and(Input other) {
             return new Input(
                     isReady && other.isReady,
                     isWhole && other.isWhole,
                     isAligned && other.isAligned,
+                    haveCandidatesCaughtUp && other.haveCandidatesCaughtUp,
                     Math.max(mostRows, other.mostRows));
         }
     }
@@ -44,8 +49,10 @@ record Report(Input input, Map<Integer, OfPipeline> pipelines) {
             Set<Integer> unreadSources,
             Map<Integer, Long> exchangeWatermarks,
             List<SplitCounters> splits,
-            Idleness idleness) {
-        static final OfPipeline NOTHING = new OfPipeline(Set.of(), Set.of(), Map.of(), List.of(), Idleness.NEVER);
+            Idleness idleness,
+            boolean hasBacklog) {
+        static final OfPipeline NOTHING =
+                new OfPipeline(Set.of(), Set.of(), Map.of(), List.of(), Idleness.NEVER, false);
 
         OfPipeline and(OfPipeline other) {
             Map<Integer, Long> watermarks = new HashMap<>(exchangeWatermarks);
@@ -55,7 +62,8 @@ record Report(Input input, Map<Integer, OfPipeline> pipelines) {
                     union(unreadSources, other.unreadSources),
                     watermarks,
                     Stream.concat(splits.stream(), other.splits.stream()).toList(),
-                    idleness.and(other.idleness));
+                    idleness.and(other.idleness),
+                    hasBacklog || other.hasBacklog);
         }
 
         private static Set<Integer> union(Set<Integer> one, Set<Integer> other) {
@@ -79,7 +87,9 @@ record Report(Input input, Map<Integer, OfPipeline> pipelines) {
         return pipelines.getOrDefault(pipeline, OfPipeline.NOTHING);
     }
 
-    boolean hasReadInitialInput() {
-        return pipelines.values().stream().allMatch(own -> own.unreadSources().isEmpty());
+    boolean hasReadInitialInput(JobPlan plan) {
+        return pipelines.keySet().stream()
+                .allMatch(index -> plan.pipeline(index).isCandidate()
+                        || of(index).unreadSources().isEmpty());
     }
 }

@@ -38,6 +38,7 @@ final class RoundCodec {
         });
         InputCut cut = tick.cut();
         writeJson(cut == null ? List.of() : List.of(cut), out);
+        out.writeNumber(tick.backlogOf());
         out.writeBoolean(tick.isLast());
         return out.finish();
     }
@@ -59,6 +60,7 @@ final class RoundCodec {
                                 Set.copyOf(readJson(in, SplitName[].class)),
                                 readMap(in, in::readNumber))),
                 readJson(in, InputCut[].class).stream().findAny().orElse(null),
+                (int) in.readNumber(),
                 in.readBoolean());
     }
 
@@ -67,6 +69,7 @@ final class RoundCodec {
         out.writeBoolean(report.input().isReady());
         out.writeBoolean(report.input().isWhole());
         out.writeBoolean(report.input().isAligned());
+        out.writeBoolean(report.input().haveCandidatesCaughtUp());
         out.writeNumber(report.input().mostRows());
         writeMap(report.pipelines(), out, own -> {
             writeSet(own.openSources(), out);
@@ -74,6 +77,7 @@ final class RoundCodec {
             writeMap(own.exchangeWatermarks(), out, out::writeNumber);
             writeJson(own.splits(), out);
             out.writeCount(own.idleness().ordinal());
+            out.writeBoolean(own.hasBacklog());
         });
         return out.finish();
     }
@@ -81,7 +85,8 @@ final class RoundCodec {
     static Report decodeReport(ByteBuffer bytes) {
         RecordReader in = new RecordReader(Message.rest(bytes));
         return new Report(
-                new Report.Input(in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readNumber()),
+                new Report.Input(
+                        in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readNumber()),
                 readMap(
                         in,
                         () -> new Report.OfPipeline(
@@ -89,7 +94,8 @@ final class RoundCodec {
                                 readSet(in),
                                 readMap(in, in::readNumber),
                                 readJson(in, SplitCounters[].class),
-                                Idleness.values()[(int) in.readCount()])));
+                                Idleness.values()[(int) in.readCount()],
+                                in.readBoolean())));
     }
 
     private static <T> void writeMap(Map<Integer, T> map, RecordWriter out, Consumer<T> writeValue) {

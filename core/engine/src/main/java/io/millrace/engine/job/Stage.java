@@ -25,7 +25,7 @@ public final class Stage extends JobTask {
     private final Frames frames;
     private final Map<Integer, Blobs> blobs;
     private final Map<Integer, HostedSlice> slices = new TreeMap<>();
-    private final CarriedState.@Nullable Export carried;
+    private final CarriedState.Export carried;
     private final StageInput input = new StageInput();
 
     // Null until the first round; before it, the blobs may still be imported.
@@ -58,7 +58,7 @@ public final class Stage extends JobTask {
 
     /**
      * @param frames for the next stage
-     * @param carried null unless the job exports state for a successor
+     * @param carried what an export leaves for a successor
      */
     public Stage(
             JobPlan plan,
@@ -67,7 +67,7 @@ public final class Stage extends JobTask {
             BlobStore store,
             MemoryBudget budget,
             Frames frames,
-            CarriedState.@Nullable Export carried) {
+            CarriedState.Export carried) {
         super(lanes);
         this.carried = carried;
         this.plan = plan;
@@ -128,7 +128,8 @@ public final class Stage extends JobTask {
                 HostedSlice slice = new HostedSlice(context, pipeline, tick);
                 slices.put(pipeline, slice);
                 slice.open(tick, input::signal);
-            } else if (blobs.values().stream().anyMatch(lane -> lane.has(log))) {
+            } else if (!carried.discards(plan, pipeline)
+                    && blobs.values().stream().anyMatch(lane -> lane.has(log))) {
                 try (HostedSlice slice = new HostedSlice(context, pipeline, tick)) {
                     slice.prepareExport();
                 }
@@ -139,20 +140,24 @@ public final class Stage extends JobTask {
 
     private Report.Input runEpoch(Tick tick) throws InterruptedException {
         hasRun = true;
-        Report.Input taken = stage == 0 ? input.feed(slices.values(), tick) : Report.Input.NONE;
-        slices.values().forEach(slice -> slice.run(tick));
+        Report.Input taken = tick.readsBacklog()
+                ? Report.Input.OF_BACKLOG
+                : stage == 0 ? input.feed(slices.values(), tick) : Report.Input.NONE;
+        for (HostedSlice slice : slices.values()) {
+            if (slice.pipeline() >= tick.backlogOf()) {
+                slice.run(tick);
+            }
+        }
         return taken;
     }
 
     private Report.Input export(LaneDeliveries own) throws Exception {
         own.await();
-        if (carried != null) {
-            carried.write(plan, stage, blobs);
-        }
+        carried.write(plan, stage, blobs);
         for (Map.Entry<Integer, Blobs> each : blobs.entrySet()) {
             int lane = each.getKey();
             for (String name : each.getValue().names("")) {
-                if (carried != null && carried.has(name)) {
+                if (!carried.returns(plan, name)) {
                     continue;
                 }
                 try (OutputStream out = StateChunk.divide((bytes, index) -> frames.send(

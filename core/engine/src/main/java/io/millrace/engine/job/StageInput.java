@@ -27,6 +27,9 @@ final class StageInput {
     /** How long an epoch waits for readers that are behind. It then takes what is there, and the next one continues. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** A candidate reads a partition at its own pace until it is within so many offsets of the other readers. */
+    private static final long NEAR_OFFSETS = 1 << 16;
+
     private final Semaphore changes = new Semaphore(0);
 
     /** What one slice is to take. */
@@ -40,19 +43,24 @@ final class StageInput {
     Report.Input probe(Collection<HostedSlice> slices) {
         boolean isReady =
                 slices.stream().map(HostedSlice::input).allMatch(input -> input == null || input.ahead() != null);
-        return new Report.Input(isReady, true, true, 0);
+        return new Report.Input(isReady, true, true, true, 0);
     }
 
     /** Gives each slice its rows. */
     Report.Input feed(Collection<HostedSlice> slices, Tick tick) throws InterruptedException {
         List<Goal> goals = goals(slices, tick.cut());
+        boolean haveCandidatesCaughtUp = align(goals);
         Set<Goal> partial = take(goals);
         boolean isWhole = true;
         long mostRows = 0;
         for (Goal goal : goals) {
             mostRows = Math.max(mostRows, goal.input().feed(goal.slice().slice()));
+            boolean isCandidate = goal.slice().isCandidate();
+            haveCandidatesCaughtUp &=
+                    !isCandidate || goal.input().unreadSources().isEmpty();
             if (partial.contains(goal)) {
-                isWhole &= goal.gated().isEmpty();
+                haveCandidatesCaughtUp &= !isCandidate || goal.gated().isEmpty();
+                isWhole &= isCandidate || goal.gated().isEmpty();
                 mostRows = Long.MAX_VALUE;
             } else {
                 goal.gated()
@@ -60,12 +68,11 @@ final class StageInput {
                                 goal.slice().slice().advanceWatermark(source.source(), source.watermarkMillis()));
             }
         }
-        return new Report.Input(true, isWhole, areAligned(goals), mostRows);
+        return new Report.Input(true, isWhole, areAligned(goals), haveCandidatesCaughtUp, mostRows);
     }
 
     private static List<Goal> goals(Collection<HostedSlice> slices, @Nullable InputCut cut) {
-        Map<Goal, List<SplitState>> free = new LinkedHashMap<>();
-        Map<String, List<SplitState>> byPartition = new HashMap<>();
+        List<Goal> goals = new ArrayList<>();
         for (HostedSlice slice : slices) {
             SliceInput input = Objects.requireNonNull(slice.input());
             List<InputCut.SourceCut> gated = cut == null
@@ -83,8 +90,28 @@ final class StageInput {
                             limits,
                             gated.stream().map(InputCut.SourceCut::source).collect(Collectors.toSet())),
                     gated);
-            free.put(goal, partitions(goal));
+            goals.add(goal);
         }
+        return goals;
+    }
+
+    /** Gives the readers of each partition the same limit. Returns false if a candidate is too far behind for that. */
+    private static boolean align(List<Goal> goals) {
+        Map<Goal, List<SplitState>> free = new LinkedHashMap<>();
+        Map<String, Long> furthest = new HashMap<>();
+        for (Goal goal : goals) {
+            List<SplitState> splits = new ArrayList<>(partitions(goal));
+            free.put(goal, splits);
+            splits.forEach(split -> furthest.merge(keyOf(split), split.position(), Math::max));
+        }
+        boolean areNear = true;
+        for (Map.Entry<Goal, List<SplitState>> each : free.entrySet()) {
+            areNear &= !each.getKey().slice().isCandidate()
+                    || !each.getValue()
+                            .removeIf(
+                                    split -> furthest.getOrDefault(keyOf(split), 0L) - split.position() > NEAR_OFFSETS);
+        }
+        Map<String, List<SplitState>> byPartition = new HashMap<>();
         free.values()
                 .forEach(splits -> splits.forEach(split -> byPartition
                         .computeIfAbsent(keyOf(split), first -> new ArrayList<>())
@@ -100,7 +127,7 @@ final class StageInput {
                 goal.cut().limits().put(split.name(), end);
             }
         }));
-        return List.copyOf(free.keySet());
+        return areNear;
     }
 
     /** The splits that are partitions of a log, and not gated. */
@@ -143,7 +170,7 @@ final class StageInput {
         Map<String, Map<String, Long>> byLog = new HashMap<>();
         for (Goal goal : goals) {
             Map<List<Object>, Map<String, Long>> bySource = new HashMap<>();
-            for (SplitState split : partitions(goal)) {
+            for (SplitState split : goal.slice().isCandidate() ? List.<SplitState>of() : partitions(goal)) {
                 bySource.computeIfAbsent(
                                 List.of(
                                         Objects.requireNonNull(split.logId()),

@@ -1,9 +1,8 @@
 package io.millrace.engine.job;
 
+import io.millrace.base.AtomicFile;
 import io.millrace.base.FileTrees;
 import io.millrace.base.Json;
-import io.millrace.dataflow.LogEnds;
-import io.millrace.dataflow.Source;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.Frontier;
@@ -11,7 +10,6 @@ import io.millrace.engine.recovery.SettledState;
 import io.millrace.engine.run.DataflowPosition;
 import io.millrace.engine.run.GraphSlice;
 import io.millrace.engine.run.PartName;
-import io.millrace.engine.run.TableCalls;
 import io.millrace.spill.MemoryBudget;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
@@ -94,9 +92,11 @@ public final class StateExport implements AutoCloseable {
         }
         Map<Integer, Frontier> sources = new TreeMap<>();
         for (GraphNode.SourceNode node : graph.sources()) {
+            // A linked source has had all rows of its table, unless it has a backlog.
+            boolean hasPosition = plan.linkTo(pipeline, node.index()) == null
+                    || files.containsKey(BlobNames.source(pipeline, node.index()));
             sources.put(
-                    node.index(),
-                    plan.linkTo(pipeline, node.index()) == null ? stored(pipeline, node.index()) : atEnd(node));
+                    node.index(), hasPosition ? stored(pipeline, node.index()) : plan.endOf(pipeline, node.index()));
         }
         addLinkedSplits(pipeline, position, sources, parts);
         List<Supplier<StateOutput>> all = new ArrayList<>(List.of(() -> position.toPart(graph)));
@@ -111,6 +111,11 @@ public final class StateExport implements AutoCloseable {
                         all,
                         firstCopies(BlobNames.files(pipeline)),
                         own.skips()));
+        for (Map.Entry<String, Path> file :
+                firstCopies(BlobNames.journals(pipeline)).entrySet()) {
+            AtomicFile.sync(file.getValue());
+            AtomicFile.rename(file.getValue(), target.resolve(file.getKey()));
+        }
     }
 
     /** Splits first, then level by level, and an exchange before its receivers. */
@@ -138,16 +143,6 @@ public final class StateExport implements AutoCloseable {
             parts.add(Json.mapper().readValue(file.toFile(), Frontier.class));
         }
         return LaneFrontiers.merge(parts);
-    }
-
-    /** A linked source has had all rows of its table. */
-    private Frontier atEnd(GraphNode.SourceNode node) {
-        try (Source source = plan.createSource(node)) {
-            List<LogEnds> ends = TableCalls.read(node.table(), source::logEnds);
-            Map<String, Long> positions = new TreeMap<>();
-            ends.forEach(log -> positions.putAll(log.positions()));
-            return new Frontier(positions, Map.of(), source.notesAt(ends));
-        }
     }
 
     /** A job gives a linked source all rows in one split, but every partition with a position needs its instances. */

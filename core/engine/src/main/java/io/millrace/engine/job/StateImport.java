@@ -6,9 +6,12 @@ import io.millrace.dataflow.VersionedSink;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.journal.RowJournal;
 import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.recovery.PartKinds;
 import io.millrace.engine.recovery.SettledState;
+import io.millrace.engine.recovery.StateFiles;
+import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.run.DataflowPosition;
 import io.millrace.engine.run.InstanceId;
 import io.millrace.engine.run.Lanes;
@@ -23,6 +26,7 @@ import io.millrace.spill.SpillFolder;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +54,7 @@ public final class StateImport {
         this.state = state;
     }
 
-    /** Why the job could not continue from this state, as a clause; null if it could. It asks the sinks and the linked sources. */
+    /** Why the job could not continue from this state, as a clause; null if it could. It asks the sinks. */
     public @Nullable String obstacle() throws Exception {
         String own = state.obstacle();
         if (own != null) {
@@ -59,12 +63,6 @@ public final class StateImport {
         for (GraphNode.SinkNode node : graph.sinks()) {
             if (graph.sinksOf(node.table()).get(0).index() == node.index() && isHidden(node)) {
                 return "readers do not see its version of " + node.table() + " yet";
-            }
-        }
-        for (TableLink link : plan.links()) {
-            if (link.reader() == pipeline && hasUnreadRows(link)) {
-                return "it has not read all of "
-                        + ((GraphNode.SourceNode) graph.nodes().get(link.source())).table();
             }
         }
         return null;
@@ -82,7 +80,7 @@ public final class StateImport {
         }
     }
 
-    /** In the job, such a source no longer reads its topic. */
+    /** They become its {@link LinkBacklog}. */
     private boolean hasUnreadRows(TableLink link) throws InterruptedException {
         Source source = plan.createSource((GraphNode.SourceNode) graph.nodes().get(link.source()));
         Frontier from = state.sources().getOrDefault(link.source(), Frontier.UNREAD);
@@ -127,14 +125,20 @@ public final class StateImport {
     }
 
     /** Hands over the chunks. If the plan gives the pipeline more shards than the state has, they are split. */
-    public void write(Consumer<byte[]> chunks) throws IOException {
-        for (GraphNode.SourceNode node : plan.externalSources(pipeline)) {
-            Frontier frontier = state.sources().get(node.index());
+    public void write(Consumer<byte[]> chunks) throws IOException, InterruptedException {
+        writeJournals(chunks);
+        for (GraphNode.SourceNode node : graph.sources()) {
+            TableLink link = plan.linkTo(pipeline, node.index());
+            if (link != null && !hasUnreadRows(link)) {
+                continue;
+            }
+            Frontier frontier = state.sources().getOrDefault(node.index(), link == null ? null : Frontier.UNREAD);
+            int stage = plan.stageOfSource(pipeline, node.index());
             for (int lane : plan.lanes()) {
                 Frontier own =
                         frontier == null ? null : LaneFrontiers.inLane(plan, pipeline, node.index(), frontier, lane);
                 if (own != null) {
-                    try (OutputStream out = blob(0, lane, BlobNames.source(pipeline, node.index()), chunks)) {
+                    try (OutputStream out = blob(stage, lane, BlobNames.source(pipeline, node.index()), chunks)) {
                         out.write(Message.json(own));
                     }
                 }
@@ -149,6 +153,20 @@ public final class StateImport {
                     write(kind, rest, split, spill, chunks);
                 }
             });
+        }
+    }
+
+    private void writeJournals(Consumer<byte[]> chunks) throws IOException {
+        StateFiles files = state.files();
+        List<String> prefixes =
+                plan.journaledTables(pipeline).stream().map(RowJournal::prefix).toList();
+        for (String name : files.names()) {
+            if (prefixes.stream().anyMatch(name::startsWith) && !name.endsWith(StateFolder.NEW)) {
+                try (InputStream in = files.read(name);
+                        OutputStream out = blob(plan.stageCount(), 0, BlobNames.journals(pipeline) + name, chunks)) {
+                    in.transferTo(out);
+                }
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.engine.job;
 
 import io.millrace.base.Json;
 import io.millrace.engine.run.CloseSteps;
+import io.millrace.spill.ScratchFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +21,20 @@ import org.jspecify.annotations.Nullable;
  * dead letters and all sinks that are not divided, so that the served tables of a job change together.
  */
 public final class Tail extends JobTask {
+    private final JobPlan plan;
     private final JobLog log;
+    private final CarriedState.Export carried;
     private final Blobs blobs;
     private final PendingOutput pending;
     private final DeliveryThread thread = new DeliveryThread("millrace-deliver");
     private final TailDeliveries deliveries;
+
+    /** By pipeline; empty until the first round, before which the blobs may still be imported. */
+    private final List<TailJournals> journals = new CopyOnWriteArrayList<>();
+
+    /** Those that have not begun. */
+    private final List<TableSwitch> switches = new ArrayList<>();
+
     private final List<Report> reports = new ArrayList<>();
 
     /** By pipeline and slice. */
@@ -35,6 +46,10 @@ public final class Tail extends JobTask {
     private TailCheckpoint current = TailCheckpoint.INITIAL;
     private long submittedEpoch;
     private boolean hasRun;
+
+    /** Whether it has taken over the sinks. */
+    private volatile boolean isOpen;
+
     private @Nullable Closeable initialState;
 
     /** Null until the first round. */
@@ -44,13 +59,16 @@ public final class Tail extends JobTask {
      * @param log closed with this
      * @param initialState closed when a checkpoint has been delivered, since the job cannot start from that state again
      */
-    public Tail(JobPlan plan, BlobStore store, JobLog log, Closeable initialState) throws IOException {
+    public Tail(JobPlan plan, BlobStore store, JobLog log, Closeable initialState, CarriedState.Export carried)
+            throws IOException {
         super(plan.lanes());
+        this.plan = plan;
+        this.carried = carried;
         this.initialState = initialState;
         this.log = log;
         this.blobs = Objects.requireNonNull(store.byLane().get(0));
         this.pending = new PendingOutput(blobs);
-        this.deliveries = new TailDeliveries(plan, log);
+        this.deliveries = new TailDeliveries(plan, log, journals);
         if (blobs.has(BlobNames.CHECKPOINT)) {
             try (InputStream json = blobs.open(BlobNames.CHECKPOINT)) {
                 current = Json.mapper().readValue(json, TailCheckpoint.class);
@@ -67,8 +85,18 @@ public final class Tail extends JobTask {
             case PROGRESS ->
                 progress.computeIfAbsent(message.pipeline(), first -> new TreeMap<>())
                         .put(body.getInt(), Message.parse(body, PipelineProgress.class));
-            case STATE -> log.export(Message.rest(body));
+            case STATE -> takeChunk(body);
             default -> throw new IllegalStateException("the tail takes no message of type " + message.type());
+        }
+    }
+
+    /** The journals that a job starts from are for the tail. All other chunks are on their way out. */
+    private void takeChunk(ByteBuffer body) throws InterruptedException {
+        StateChunk chunk = StateChunk.decode(body.duplicate());
+        if (chunk.stage() == plan.stageCount()) {
+            blobs.append(chunk.blob(), chunk.bytes(), chunk.bytes().length);
+        } else {
+            log.export(Message.rest(body));
         }
     }
 
@@ -76,29 +104,73 @@ public final class Tail extends JobTask {
     void run(Tick tick) throws Exception {
         Conductor own = conductor == null ? start(tick) : conductor;
         thread.check();
+        reports.add(new Report(new Report.Input(isOpen, true, true, true, 0), Map.of()));
         Report report = Report.merge(reports);
         reports.clear();
         if (tick.kind() == Tick.Kind.RUN) {
             hasRun = true;
-            current = current.after(tick, report);
+            current = current.after(plan, tick, report);
         } else if (tick.kind() == Tick.Kind.EXPORT) {
-            log.export(new StateChunk(0, 0, BlobNames.CHECKPOINT, 0, Message.json(current.with(Map.of()))).encode());
+            export();
             own.finish();
         }
         own.roundEnded(report);
     }
 
-    /** Takes over the sinks, and delivers what the restored checkpoint has. Before an export, that includes a part of a cut. */
+    /**
+     * Takes over the sinks, and delivers what the restored checkpoint has. Before an export, that includes a part of a cut. Tables are switched
+     * only when a checkpoint is complete, because the previous job can be resumed until then.
+     */
     private Conductor start(Tick tick) throws Exception {
         Conductor own = Conductor.find(tick.conductor());
         conductor = own;
         TailCheckpoint restored = current;
-        thread.submit(() -> deliveries.open(restored.epoch()));
-        if (restored.epoch() > 0 && (restored.isWhole() || tick.kind() == Tick.Kind.EXPORT)) {
-            deliver(0, restored);
+        for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
+            if (blobs.has(BlobNames.switching(pipeline))) {
+                switches.add(new TableSwitch(plan, pipeline, blobs));
+            }
+            journals.add(new TailJournals(plan, pipeline, blobs, restored.epoch() > 0));
         }
-        thread.await();
+        if (switches.isEmpty() || tick.kind() == Tick.Kind.EXPORT) {
+            open();
+            if (restored.epoch() > 0 && (restored.isWhole() || tick.kind() == Tick.Kind.EXPORT)) {
+                deliver(0, restored);
+            }
+            thread.await();
+        }
         return own;
+    }
+
+    private void open() {
+        long restoredEpoch = current.epoch();
+        switches.forEach(each -> thread.submit(each::run));
+        switches.clear();
+        thread.submit(() -> {
+            deliveries.open(restoredEpoch);
+            isOpen = true;
+        });
+    }
+
+    private void saveJournals() throws IOException {
+        for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
+            journals.get(pipeline).save();
+            TableSwitch.blobsOf(pipeline, blobs).forEach(blobs::remove);
+        }
+    }
+
+    private void export() throws IOException, InterruptedException {
+        saveJournals();
+        carried.writeJournals(blobs);
+        for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
+            for (String name : blobs.names(BlobNames.journals(pipeline))) {
+                List<ScratchFile.Block> blocks = carried.returns(plan, name) ? blobs.blocks(name) : List.of();
+                for (int index = 0; index < blocks.size(); index++) {
+                    log.export(
+                            new StateChunk(0, 0, name, index, blocks.get(index).read()).encode());
+                }
+            }
+        }
+        log.export(new StateChunk(0, 0, BlobNames.CHECKPOINT, 0, Message.json(current.with(Map.of()))).encode());
     }
 
     private void deliver(long id, TailCheckpoint checkpoint) {
@@ -114,11 +186,12 @@ public final class Tail extends JobTask {
     /** It waits for the deliveries that have begun, so that a slow sink holds the job back. */
     @Override
     public void checkpoint(long id) throws Exception {
-        if (conductor == null) {
+        if (conductor == null || !isOpen) {
             return;
         }
         thread.await();
         pending.drop(submittedEpoch);
+        saveJournals();
         pending.seal();
         Map<Integer, PipelineProgress> merged = new TreeMap<>();
         progress.forEach((pipeline, slices) -> merged.put(
@@ -133,6 +206,9 @@ public final class Tail extends JobTask {
 
     @Override
     public void checkpointCompleted(long id) {
+        if (!switches.isEmpty()) {
+            open();
+        }
         Map.Entry<Long, TailCheckpoint> newest = checkpoints.floorEntry(id);
         Conductor own = conductor;
         if (newest == null || own == null) {
@@ -152,6 +228,7 @@ public final class Tail extends JobTask {
 
     @Override
     public void close() {
-        CloseSteps.runAll(List.of(thread::close, deliveries::close, log::close));
+        CloseSteps.runAll(
+                List.of(thread::close, deliveries::close, () -> journals.forEach(TailJournals::close), log::close));
     }
 }

@@ -18,27 +18,30 @@ record TailCheckpoint(
         boolean hasCaughtUp,
         boolean isAligned,
         boolean hasEnded,
+        boolean haveCandidatesCaughtUp,
         @Nullable String cut,
         Map<Integer, PipelineProgress> pipelines) {
     static final TailCheckpoint INITIAL =
-            new TailCheckpoint(0, Long.MIN_VALUE, true, false, true, false, null, Map.of());
+            new TailCheckpoint(0, Long.MIN_VALUE, true, false, true, false, false, null, Map.of());
 
-    TailCheckpoint after(Tick tick, Report report) {
+    TailCheckpoint after(JobPlan plan, Tick tick, Report report) {
         InputCut taken = tick.cut();
         boolean isNowWhole = report.input().isWhole();
         return new TailCheckpoint(
                 tick.epoch(),
                 tick.clockMillis(),
                 isNowWhole,
-                isNowWhole && report.hasReadInitialInput(),
+                isNowWhole && report.hasReadInitialInput(plan),
                 report.input().isAligned(),
                 tick.isLast(),
+                report.input().haveCandidatesCaughtUp(),
                 taken == null ? null : taken.id(),
                 pipelines);
     }
 
     TailCheckpoint with(Map<Integer, PipelineProgress> progress) {
-        return new TailCheckpoint(epoch, clockMillis, isWhole, hasCaughtUp, isAligned, hasEnded, cut, progress);
+        return new TailCheckpoint(
+                epoch, clockMillis, isWhole, hasCaughtUp, isAligned, hasEnded, haveCandidatesCaughtUp, cut, progress);
     }
 
     PipelineProgress of(int pipeline) {

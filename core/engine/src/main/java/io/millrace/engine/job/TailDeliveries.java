@@ -5,6 +5,7 @@ import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.CloseSteps;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +18,16 @@ final class TailDeliveries implements AutoCloseable {
     private final JobPlan plan;
     private final JobLog log;
     private final List<SinkWriters> writers = new CopyOnWriteArrayList<>();
+    private final List<TailJournals> journals;
     private final Map<String, Map<String, Long>> refusedRows = new TreeMap<>();
     private JobStatus.@Nullable Point point;
     private long lastCheckpoint;
     private boolean hasCaughtUp;
     private boolean hasFinished;
 
-    TailDeliveries(JobPlan plan, JobLog log) {
+    /** @param journals by pipeline */
+    TailDeliveries(JobPlan plan, JobLog log, List<TailJournals> journals) {
+        this.journals = journals;
         this.plan = plan;
         this.log = log;
     }
@@ -38,7 +42,11 @@ final class TailDeliveries implements AutoCloseable {
         }
         for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
             int index = pipeline;
-            SinkWriters own = new SinkWriters(plan, index, sink -> !plan.isSinkDivided(index, sink.index()), "");
+            SinkWriters own = new SinkWriters(
+                    plan,
+                    index,
+                    sink -> !plan.pipeline(index).isCandidate() && !plan.isSinkDivided(index, sink.index()),
+                    "");
             writers.add(own);
             own.open(restoredEpoch, arrived());
         }
@@ -52,15 +60,17 @@ final class TailDeliveries implements AutoCloseable {
     void deliver(long id, TailCheckpoint checkpoint, List<PendingOutput.Entry> entries) throws Exception {
         for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
             writers.get(pipeline).sendDeadLetters(entries, arrived());
+            journals.get(pipeline).append(entries, checkpoint.epoch());
             writers.get(pipeline)
                     .commit(
-                            entries,
+                            plan.pipeline(pipeline).isCandidate() ? List.of() : entries,
                             checkpoint.epoch(),
                             checkpoint.clockMillis(),
                             checkpoint.of(pipeline).sinkTimes(),
                             checkpoint.hasEnded());
         }
         Map<String, JobStatus.Table> tables = new TreeMap<>();
+        Map<String, Set<String>> journaled = new TreeMap<>();
         for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
             SinkWriters own = writers.get(pipeline);
             String name = plan.pipeline(pipeline).name();
@@ -74,6 +84,9 @@ final class TailDeliveries implements AutoCloseable {
                 own.finish();
             }
             own.addTables(checkpoint.epoch(), tables);
+            if (!journals.get(pipeline).tables().isEmpty()) {
+                journaled.put(name, journals.get(pipeline).tables());
+            }
         }
         hasCaughtUp |= checkpoint.hasCaughtUp();
         hasFinished |= checkpoint.hasEnded();
@@ -86,7 +99,9 @@ final class TailDeliveries implements AutoCloseable {
                 checkpoint.cut(),
                 offsets(checkpoint),
                 tables,
-                refusedRows);
+                refusedRows,
+                checkpoint.haveCandidatesCaughtUp(),
+                journaled);
         publish(id, checkpoint, null);
     }
 
@@ -97,7 +112,9 @@ final class TailDeliveries implements AutoCloseable {
                     plan.gatedSources(pipeline).stream().map(GraphNode::index).toList();
             for (PipelineProgress.Split split : progress.splits()) {
                 String logId = split.logId();
-                if (logId != null && !gated.contains(split.counters().source())) {
+                if (logId != null
+                        && !plan.pipeline(pipeline).isCandidate()
+                        && !gated.contains(split.counters().source())) {
                     offsets.merge(SplitState.keyOf(logId, split.counters().split()), split.position(), Math::min);
                 }
             }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param conductor identifies it within its process
  * @param epoch counted by the job; a round that runs no epoch has the last one that has run
  * @param pipelines by index; only those for which there is something to say
+ * @param backlogOf the pipeline that reads its {@link LinkBacklog}. Those before it are paused, and none gets input from outside. Else -1
  * @param isLast whether all sources have ended
  */
 record Tick(
@@ -20,6 +21,7 @@ record Tick(
         long clockMillis,
         Map<Integer, ForPipeline> pipelines,
         @Nullable InputCut cut,
+        int backlogOf,
         boolean isLast) {
     enum Kind {
         /** Tasks load their state and start their readers. Repeated until all splits are open. */
@@ -41,6 +43,10 @@ record Tick(
             Set<SplitName> heldSplits,
             Map<Integer, Long> exchangeWatermarks) {
         static final ForPipeline NOTHING = new ForPipeline(Set.of(), false, false, Set.of(), Set.of(), Map.of());
+    }
+
+    boolean readsBacklog() {
+        return backlogOf >= 0;
     }
 
     ForPipeline of(int pipeline) {

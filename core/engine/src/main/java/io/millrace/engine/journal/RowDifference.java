@@ -2,7 +2,9 @@ package io.millrace.engine.journal;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,28 @@ public final class RowDifference implements Closeable {
             }
         }
         return null;
+    }
+
+    /**
+     * What has to be written for the next changes; empty after the last.
+     *
+     * @param needsOldRows whether the old rows of changed keys are added as deletions, behind all others
+     */
+    public List<JournalEntry> nextCorrections(long maxBytes, boolean needsOldRows) throws IOException {
+        List<JournalEntry> rows = new ArrayList<>();
+        List<JournalEntry> replaced = new ArrayList<>();
+        long bytes = 0;
+        Change change;
+        while (bytes < maxBytes && (change = next()) != null) {
+            rows.add(change.correction());
+            bytes += change.correction().heapBytes();
+            if (needsOldRows && change.before() != null && change.after() != null) {
+                replaced.add(change.before().as(JournalEntry.Kind.DELETED));
+                bytes += change.before().heapBytes();
+            }
+        }
+        rows.addAll(replaced);
+        return rows;
     }
 
     @Override

@@ -80,6 +80,11 @@ public final class SettledState implements AutoCloseable {
         return new StateInput(new ByteArrayInputStream(dataflowPart));
     }
 
+    /** For the journals of its sinks. */
+    public StateFiles files() {
+        return folder.files();
+    }
+
     public Transition transition() {
         return transition;
     }

@@ -15,7 +15,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,26 +68,16 @@ final class Corrections implements Closeable {
         long bytes = 0;
         while (!left.isEmpty() && bytes < maxEpochBytes) {
             Pending table = left.element();
-            List<JournalEntry> rows = new ArrayList<>();
-            List<JournalEntry> replaced = new ArrayList<>();
-            boolean needsOldRows = journals.sinkOf(table.table()).needsOldRows();
-            RowDifference.Change change;
-            while (bytes < maxEpochBytes && (change = table.difference().next()) != null) {
-                rows.add(change.correction());
-                bytes += change.correction().heapBytes();
-                if (needsOldRows && change.before() != null && change.after() != null) {
-                    replaced.add(change.before().as(JournalEntry.Kind.DELETED));
-                    bytes += change.before().heapBytes();
-                }
-            }
+            List<JournalEntry> rows = table.difference()
+                    .nextCorrections(
+                            maxEpochBytes - bytes,
+                            journals.sinkOf(table.table()).needsOldRows());
+            bytes += rows.stream().mapToLong(JournalEntry::heapBytes).sum();
             if (!rows.isEmpty()) {
                 // After a crash, the difference is taken again, perhaps to other rows.
                 if (table.delivered() != null) {
-                    table.delivered()
-                            .markUncertain(Stream.concat(rows.stream(), replaced.stream())
-                                    .toList());
+                    table.delivered().markUncertain(rows);
                 }
-                rows.addAll(replaced);
                 // A row that moves to another key must not meet itself in a unique index.
                 rows.sort(Comparator.comparing(row -> row.kind() != JournalEntry.Kind.DELETED));
                 Optional.ofNullable(journals.stage(table.table(), Entries.of(rows)))

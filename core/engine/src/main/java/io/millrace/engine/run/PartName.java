@@ -44,6 +44,12 @@ public record PartName(int node, @Nullable InstanceId instance, int place) {
         return instance == null ? graph.level(node) : Placement.levelOf(graph, node, instance);
     }
 
+    /** The source of the split that a part belongs to, from its {@linkplain #toString text}; -1 for any other part. */
+    public static int sourceIn(String text) {
+        String source = text.split(" ", 3)[1];
+        return source.equals("edge") ? -1 : Integer.parseInt(source);
+    }
+
     /** Unique among the parts of a graph. */
     @Override
     public String toString() {

@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The journals of a pipeline's keyed tables, and their compaction in the background. */
-final class SinkJournals implements Closeable {
+public final class SinkJournals implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SinkJournals.class);
 
     private final Graph graph;
@@ -87,7 +87,7 @@ final class SinkJournals implements Closeable {
     }
 
     /** For the columns that all INSERTs into a table have. They can differ in their metadata, which comes last. */
-    static JournalCodec codec(Graph graph, String table) {
+    public static JournalCodec codec(Graph graph, String table) {
         List<GraphNode.SinkNode> sinks = graph.sinksOf(table);
         GraphNode.SinkRows rows = sinks.get(0).rows();
         List<String> names = rows.type().getFieldNames();

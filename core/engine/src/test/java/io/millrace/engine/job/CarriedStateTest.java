@@ -38,7 +38,9 @@ class CarriedStateTest {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
 
         CarriedState.write(from, 1, file);
-        CarriedState.read(new ByteArrayInputStream(file.toByteArray()), 4, to);
+        CarriedState.read(
+                new ByteArrayInputStream(file.toByteArray()),
+                (name, bytes, length) -> to.append(BlobNames.of(4) + name, bytes, length));
 
         assertThat(to.names("")).containsExactly("4/file/empty", "4/part/a");
         assertThat(to.open("4/part/a")).hasBinaryContent(large);
@@ -46,7 +48,9 @@ class CarriedStateTest {
 
     @Test
     void readsTheFirstVersion() throws IOException {
-        CarriedState.read(new ByteArrayInputStream(STORED), 0, to);
+        CarriedState.read(
+                new ByteArrayInputStream(STORED),
+                (name, bytes, length) -> to.append(BlobNames.of(0) + name, bytes, length));
 
         assertThat(to.open(BlobNames.source(0, 0))).hasContent("{}");
     }
@@ -57,7 +61,9 @@ class CarriedStateTest {
             byte[] flipped = STORED.clone();
             flipped[at] ^= 1;
             for (byte[] damaged : new byte[][] {flipped, Arrays.copyOf(STORED, at)}) {
-                assertThatThrownBy(() -> CarriedState.read(new ByteArrayInputStream(damaged), 0, to))
+                assertThatThrownBy(() -> CarriedState.read(
+                                new ByteArrayInputStream(damaged),
+                                (name, bytes, length) -> to.append(BlobNames.of(0) + name, bytes, length)))
                         .isInstanceOf(IOException.class);
             }
         }

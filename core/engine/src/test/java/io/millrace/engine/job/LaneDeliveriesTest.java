@@ -122,7 +122,7 @@ class LaneDeliveriesTest {
     }
 
     private static Tick after(long epoch) {
-        return new Tick("", Tick.Kind.RUN, epoch, 0, Map.of(), null, false);
+        return new Tick("", Tick.Kind.RUN, epoch, 0, Map.of(), null, -1, false);
     }
 
     private JobPlan plan() {
@@ -136,8 +136,9 @@ class LaneDeliveriesTest {
                 DataflowPosition.initial(),
                 List.of(),
                 0,
-                new JobPipeline.Tables(Map.of(), Map.of(), Set.of(), Set.of()),
-                () -> letters -> {});
+                JobPipeline.Tables.NONE,
+                () -> letters -> {},
+                false);
         return new JobPlan(
                 List.of(pipeline),
                 new MemoryConnectors().sink("counts", any -> new Destination()),

@@ -25,6 +25,7 @@ class RoundCodecTest {
                 Long.MIN_VALUE,
                 Map.of(0, Tick.ForPipeline.NOTHING, 3, own),
                 new InputCut("cut", List.of()),
+                3,
                 true);
 
         assertThat(RoundCodec.decodeTick(ByteBuffer.wrap(RoundCodec.encode(tick))))
@@ -34,10 +35,10 @@ class RoundCodecTest {
     @Test
     void keepsEveryPartOfAReport() {
         Report.OfPipeline own = new Report.OfPipeline(
-                Set.of(1), Set.of(2), WATERMARKS, List.of(new SplitCounters(1, "a", 2, 3, true)), Idleness.IDLE);
-        for (int flag = 0; flag < 3; flag++) {
-            Report report =
-                    new Report(new Report.Input(flag == 0, flag == 1, flag == 2, Long.MAX_VALUE), Map.of(5, own));
+                Set.of(1), Set.of(2), WATERMARKS, List.of(new SplitCounters(1, "a", 2, 3, true)), Idleness.IDLE, true);
+        for (int flag = 0; flag < 4; flag++) {
+            Report report = new Report(
+                    new Report.Input(flag == 0, flag == 1, flag == 2, flag == 3, Long.MAX_VALUE), Map.of(5, own));
 
             assertThat(RoundCodec.decodeReport(ByteBuffer.wrap(RoundCodec.encode(report))))
                     .isEqualTo(report);

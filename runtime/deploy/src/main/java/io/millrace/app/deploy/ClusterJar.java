@@ -67,7 +67,7 @@ final class ClusterJar {
     /** The same for a job that runs the native engine. */
     static JobJar of(JobSpec spec, PipelineRuntime runtime, Collection<String> libraries) throws IOException {
         List<PlannedScript> scripts =
-                spec.pipelines().stream().map(JobSpec.Pipeline::script).toList();
+                spec.all().stream().map(JobSpec.Pipeline::script).toList();
         Map<String, String> files = new TreeMap<>(WorkerScripts.resources());
         files.put(JobSpec.FILE, Json.mapper().writeValueAsString(spec));
         JobJar jar = new JobJar(JobMain.class, files, scripts, runtime.userClasses(), libraries)

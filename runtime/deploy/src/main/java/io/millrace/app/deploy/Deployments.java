@@ -154,7 +154,7 @@ final class Deployments {
                         .with(progress)
                         .with(engine.with(JobStart.fromScratch(
                                 progress.run(),
-                                engine.pipelines(),
+                                spec(deployment).allNames(),
                                 spec(deployment).maxParallelism(deployment.parallelism()))));
     }
 

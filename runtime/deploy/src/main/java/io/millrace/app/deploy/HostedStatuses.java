@@ -48,8 +48,8 @@ final class HostedStatuses {
 
     HostedStatuses(JobSpec spec, ClassLoader userClasses) {
         this.spec = spec;
-        this.plan = spec.compile(JobStart.fromScratch("", spec.pipelineNames(), 1), userClasses);
-        for (int index = 0; index < plan.size(); index++) {
+        this.plan = spec.compile(JobStart.fromScratch("", spec.allNames(), 1), userClasses);
+        for (int index = 0; index < spec.pipelines().size(); index++) {
             JobSpec.Pipeline pipeline = spec.pipelines().get(index);
             views.add(new JobPipelineView(pipeline.name(), pipeline.script(), plan.graph(index), userClasses));
         }
@@ -112,7 +112,7 @@ final class HostedStatuses {
                     : job.catchingUp(job.isCatchingUp() || !point.hasCaughtUp());
         }
         List<PipelineStatus> statuses = new ArrayList<>();
-        for (int index = 0; index < plan.size(); index++) {
+        for (int index = 0; index < spec.pipelines().size(); index++) {
             String name = plan.pipeline(index).name();
             PipelineProgress progress = status == null
                     ? PipelineProgress.NOTHING
@@ -127,7 +127,11 @@ final class HostedStatuses {
                     : point.refusedRows().getOrDefault(name, Map.of()).values().stream()
                             .mapToLong(Long::longValue)
                             .sum();
-            String note = job.note() + (waitingFor == null ? "" : " Waiting for " + waitingFor + ".");
+            String note = job.note()
+                    + (waitingFor == null ? "" : " Waiting for " + waitingFor + ".")
+                    + (spec.allNames().contains(JobSpec.candidateName(name))
+                            ? " A new version is catching up there."
+                            : "");
             statuses.add(views.get(index)
                     .status(
                             job.state() == PipelineStatus.State.RUNNING

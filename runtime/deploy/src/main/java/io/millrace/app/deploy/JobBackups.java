@@ -76,7 +76,7 @@ public final class JobBackups implements JobStates {
         for (ClusterPipeline job : jobs) {
             notices.accept(job.now().name() + " stops on its cluster while the backup fetches its state.");
             job.stop();
-            var unused = moves.download(job, Set.of());
+            var unused = moves.download(job, Set.of(), Set.of());
         }
         return jobs.stream().map(ClusterPipeline::now).toList();
     }

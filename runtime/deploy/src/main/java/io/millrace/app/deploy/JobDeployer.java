@@ -2,13 +2,11 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
-import io.millrace.app.job.KafkaJobLog;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
-import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.ChangePlan;
@@ -16,14 +14,11 @@ import io.millrace.server.project.Project;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -33,20 +28,17 @@ import org.jspecify.annotations.Nullable;
  * Moves the pipelines of some files into one job that runs the native engine on a cluster, and back. The deployment's record says who
  * owns them: it is written before {@code millrace up} lets go, and removed after the state is back. So an interrupted move can be repeated.
  *
- * <p>An edit is two such moves of only the pipelines that it changes. The others keep running meanwhile, and their state stays on the cluster.
+ * <p>What {@link ClusterEditor} cannot apply of an edit is two such moves of only the pipelines that it changes. The others keep running meanwhile, and their state stays on the cluster.
  */
 public final class JobDeployer {
-    /** For the first checkpoint of a job. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-
     private final JobOperation operation;
     private final JobFiles files;
     private final OperatorDeployer operator;
     private final Deployments folder;
-    private final StateMoves moves;
+    private final JobHandover handover;
+    private final PipelineRuntime runtime;
     private final Consumer<String> notices;
     private final String name;
-    private final List<Deployment> jobs;
 
     /**
      * What a command names.
@@ -80,20 +72,20 @@ public final class JobDeployer {
         this.files = new JobFiles(target, runtime, notices, consent);
         this.operator = new OperatorDeployer(files, notices, consent);
         this.folder = files.folder();
-        this.moves = files.moves();
+        this.handover = new JobHandover(operation, files, notices);
+        this.runtime = runtime;
         this.notices = notices;
         this.name = files.name();
-        this.jobs = files.jobs();
     }
 
     /** The cluster of the job that has the files already; null if there is none. */
     public @Nullable URI place() {
-        return jobs.isEmpty() ? null : jobs.get(0).address();
+        return files.jobs().isEmpty() ? null : files.jobs().get(0).address();
     }
 
     /** Whether the job that has the files already is one of Flink's Kubernetes operator. */
     public boolean isOnKubernetes() {
-        return !jobs.isEmpty() && jobs.get(0).operator() != null;
+        return !files.jobs().isEmpty() && files.jobs().get(0).operator() != null;
     }
 
     /** Deploys the same files through that operator. */
@@ -113,6 +105,14 @@ public final class JobDeployer {
         Map<String, PlannedScript> scripts = files.plan();
         check(address, there, wishes, scripts);
         files.createLog();
+        if (!wishes.isAnew() && editsOnCluster(scripts, address, there, wishes)) {
+            files.refresh();
+            Deployment edited = files.started().get(0);
+            if (files.areAllIn(edited, scripts) && !files.isEdited(scripts)) {
+                announce(edited, "It has applied the edit there.");
+                return;
+            }
+        }
         List<Deployment> running = files.started();
         boolean isEdited = files.isEdited(scripts);
         if (running.size() == 1 && !wishes.isAnew() && !isEdited && continues(running.get(0), scripts, there, wishes)) {
@@ -134,10 +134,29 @@ public final class JobDeployer {
         }
     }
 
+    private boolean editsOnCluster(
+            Map<String, PlannedScript> scripts,
+            URI address,
+            FlinkCluster.Description there,
+            FlinkDeployer.Wishes wishes)
+            throws Exception {
+        List<Deployment> running = files.started();
+        return running.size() == 1
+                && (files.isEdited(scripts) || !files.areAllIn(running.get(0), scripts))
+                && JobEdit.canCarry(running.get(0), JobSpec.maxParallelism(scripts.values(), wishes.parallelism()))
+                && new ClusterEditor(
+                                files,
+                                handover,
+                                runtime,
+                                notices,
+                                spec -> files.record(spec, address, there.libraries(), wishes))
+                        .apply(running.get(0), scripts);
+    }
+
     /** Replaces a job by one that also has the pipelines from {@code millrace up}, or other code. */
     private void join(ClusterPipeline rest, Deployment next) throws Exception {
         Map<String, JobStart.Origin> carried =
-                fetchState(rest, Set.copyOf(rest.now().pipelines()));
+                handover.fetchState(rest, Set.copyOf(rest.now().pipelines()), Set.of());
         moveOut(next.replacing(rest.now().replacing(null)), false, carried);
     }
 
@@ -158,6 +177,7 @@ public final class JobDeployer {
             FlinkDeployer.Wishes wishes)
             throws IOException {
         if (!files.areAllIn(before, scripts)
+                || !folder.spec(before).candidates().isEmpty()
                 || JobSpec.maxParallelism(scripts.values(), wishes.parallelism())
                         > before.start().maxParallelism()
                 || !files.hasPresentCode(before, there.libraries())) {
@@ -198,14 +218,16 @@ public final class JobDeployer {
                 Deployment wider = editing(job.now(), scripts);
                 requireApplicable(wider, scripts);
                 job.become(wider);
-                return staying.size() == scripts.size() ? wider : start(job);
+                return staying.size() == scripts.size()
+                        ? wider
+                        : handover.resume(job).now();
             }
         }
         Map<String, JobStart.Origin> carried = new HashMap<>();
         List<Deployment> stopped = new ArrayList<>();
         for (Deployment each : running) {
             ClusterPipeline job = new ClusterPipeline(folder, each);
-            carried.putAll(fetchState(job, staying));
+            carried.putAll(handover.fetchState(job, staying, Set.of()));
             stopped.add(job.now());
         }
         if (!carried.isEmpty()) {
@@ -214,7 +236,7 @@ public final class JobDeployer {
             requireApplicable(null, scripts);
         }
         stopped.forEach(files::remove);
-        jobs.stream().filter(Deployment::awaitsFirstJob).forEach(files::remove);
+        files.jobs().stream().filter(Deployment::awaitsFirstJob).forEach(files::remove);
         return null;
     }
 
@@ -225,8 +247,7 @@ public final class JobDeployer {
             Map<String, PlannedScript> scripts,
             Records records)
             throws IOException {
-        Map<String, PlannedScript> kept = new LinkedHashMap<>();
-        folder.spec(before).pipelines().forEach(pipeline -> kept.put(pipeline.name(), pipeline.script()));
+        Map<String, PlannedScript> kept = folder.spec(before).scripts();
         kept.keySet().retainAll(carried.keySet());
         Deployment written = records.of(kept);
         Deployment rest =
@@ -242,14 +263,7 @@ public final class JobDeployer {
         Steps.done("edit recorded");
         notices.accept(
                 "'millrace up' applies the edit. Staying on the cluster: " + String.join(", ", kept.keySet()) + ".");
-        return start(job);
-    }
-
-    private Deployment start(ClusterPipeline job) {
-        operation.keepRunning(job.now());
-        job.start();
-        job.awaitRunning();
-        return job.now();
+        return handover.resume(job).now();
     }
 
     private Deployment editing(Deployment job, Map<String, PlannedScript> scripts) {
@@ -273,103 +287,19 @@ public final class JobDeployer {
         }
     }
 
-    /** Stops a job, and leaves the state folders as {@code millrace up} is to find them. See {@link StateMoves#download}. */
-    private Map<String, JobStart.Origin> fetchState(ClusterPipeline job, Set<String> staying)
-            throws IOException, InterruptedException {
-        job.stop();
-        if (!job.now().isStopped()) {
-            files.forgetFinished(job.now());
-            return Map.of();
-        }
-        return moves.download(job, staying);
-    }
-
     private void moveOut(Deployment next, boolean isAnew, Map<String, JobStart.Origin> carried) throws Exception {
-        operation.keepRunning(next);
-        if (isAnew) {
-            replaceJobs(next);
-        } else {
-            folder.save(next);
-        }
-        ClusterPipeline job = new ClusterPipeline(folder, next);
-        try {
-            job.become(files.takeOver(next, isAnew, carried));
-            job.start();
-            job.awaitRunning();
-            awaitFirstPoint(job);
-        } catch (Exception e) {
-            undo(job, e);
-            throw e;
-        }
-        Deployment previous = next.previous();
-        if (previous != null) {
-            var unused = folder.supersede(previous, job.now());
-        }
-        notices.accept(name + " runs on the Flink cluster at " + next.cluster() + "."
-                + (isAnew ? " Its tables fill from the beginning of its input." : " It has kept its state."));
-        files.noteNeedOfServer(next);
+        var unused = handover.start(next, isAnew, carried);
+        announce(next, isAnew ? "Its tables fill from the beginning of its input." : "It has kept its state.");
     }
 
-    /** What these jobs have computed is discarded, so the state that they have left here is, too. */
-    private void replaceJobs(Deployment next) {
-        for (Deployment old : jobs) {
-            if (!old.awaitsFirstJob()) {
-                new ClusterPipeline(folder, old).discard();
-                old.pipelines().forEach(files.pipelines()::forget);
-            }
-        }
-        jobs.stream().filter(old -> !old.awaitsFirstJob()).forEach(old -> ClusterPipeline.clear(old.tables()));
-        folder.save(next);
-        jobs.stream().map(Deployment::name).filter(other -> !other.equals(name)).forEach(folder::remove);
-        folder.removeJars(name, next.jar());
-    }
-
-    private void awaitFirstPoint(ClusterPipeline job) throws InterruptedException {
-        if (files.lacksServer(job.now())) {
-            return;
-        }
-        MoveProgress progress = new MoveProgress(notices);
-        try (KafkaJobLog log = folder.openLog(job.now())) {
-            while (Optional.ofNullable(log.retrying(log::newestStatus))
-                    .map(JobStatus::point)
-                    .isEmpty()) {
-                if (progress.hasTaken(PATIENCE)) {
-                    return;
-                }
-                job.requireNoFailure();
-                progress.waitFor("the first checkpoint of " + name);
-            }
-            log.deleteImport();
-        }
-    }
-
-    /** Gives the pipelines of a job that has not started back to {@code millrace up}. The job may have delivered something all the same. */
-    private void undo(ClusterPipeline job, Exception cause) throws IOException, InterruptedException {
-        try {
-            if (!job.now().awaitsFirstJob()) {
-                if (job.stateOfJob() != null) {
-                    job.stopAtCheckpoint(true);
-                } else {
-                    job.become(job.now().stopped(null));
-                }
-                if (job.now().previous() == null) {
-                    var unused = moves.download(job, Set.of());
-                } else if (job.now().savepoint() != null || job.hasDelivered()) {
-                    notices.accept(name + " stays deployed, because it has completed a checkpoint.");
-                    return;
-                }
-            }
-            folder.withdraw(job.now());
-        } catch (MillraceException e) {
-            cause.addSuppressed(e);
-            notices.accept(name + " stays deployed, because it could not be taken back: " + e.getMessage()
-                    + ". Deploy it again, or use --to here.");
-        }
+    private void announce(Deployment job, String outcome) {
+        notices.accept(name + " runs on the Flink cluster at " + job.cluster() + ". " + outcome);
+        files.noteNeedOfServer(job);
     }
 
     /** Ends the jobs for good, so that {@code millrace up} runs their pipelines again. */
     public void takeBack(boolean isAnew) throws IOException, InterruptedException {
-        for (Deployment each : jobs) {
+        for (Deployment each : files.jobs()) {
             ClusterPipeline job = new ClusterPipeline(folder, each);
             if (each.awaitsFirstJob()) {
                 files.remove(each);
@@ -382,7 +312,7 @@ public final class JobDeployer {
                 job.discard();
                 files.discardState(each);
             } else {
-                var unused = fetchState(job, Set.of());
+                var unused = handover.fetchState(job, Set.of(), Set.of());
             }
             files.remove(job.now());
             notices.accept(each.name() + " has ended on the cluster. 'millrace up' runs it from now on, "

@@ -13,6 +13,7 @@ import io.millrace.data.BrokerLogins;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
+import io.millrace.engine.job.JobPipeline;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.flink.job.JobJar;
 import io.millrace.planner.result.PlannedScript;
@@ -27,6 +28,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,8 +58,8 @@ final class JobFiles {
     private final Consumer<String> notices;
     private final Predicate<String> consent;
     private final String name;
-    private final List<Deployment> jobs;
     private final Set<String> givenFiles;
+    private List<Deployment> jobs;
     private @Nullable MovingPipelines pipelines;
 
     /** @param consent gets a description of a harm, and says whether the user accepts it */
@@ -79,11 +81,20 @@ final class JobFiles {
         this.notices = notices;
         this.consent = consent;
         this.givenFiles = target.files();
-        this.jobs = folder.all().stream()
+        this.jobs = findJobs();
+        this.name = jobs.size() == 1 ? jobs.get(0).name() : freeName(target.name());
+    }
+
+    private List<Deployment> findJobs() {
+        return folder.all().stream()
                 .filter(each -> each.engine() != null
                         && (givenFiles.isEmpty() || !Collections.disjoint(each.files(), givenFiles)))
                 .toList();
-        this.name = jobs.size() == 1 ? jobs.get(0).name() : freeName(target.name());
+    }
+
+    /** Reads the records again, after the job was replaced. */
+    void refresh() {
+        jobs = findJobs();
     }
 
     private String freeName(String wanted) {
@@ -338,20 +349,38 @@ final class JobFiles {
         return all;
     }
 
-    /** Writes the jar, and returns the record for it. */
-    Deployment record(
-            Map<String, PlannedScript> scripts, URI address, List<String> libraries, FlinkDeployer.Wishes wishes)
-            throws IOException {
+    /** A candidate reads the job's own tables at its own pace. */
+    JobSpec spec(Map<String, PlannedScript> scripts, Map<String, PlannedScript> candidates) {
         String broker = project.bootstrapServers();
         List<JobSpec.Pipeline> all = new ArrayList<>();
-        scripts.forEach((pipeline, script) ->
-                all.add(new JobSpec.Pipeline(pipeline, script, pipelines().tables(script))));
-        JobSpec spec = new JobSpec(
+        Set<String> ownTopics = new HashSet<>();
+        scripts.forEach((pipeline, script) -> {
+            JobPipeline.Tables tables = pipelines().tables(script);
+            all.add(new JobSpec.Pipeline(pipeline, script, tables));
+            ownTopics.addAll(tables.written().values());
+        });
+        List<JobSpec.Pipeline> next = new ArrayList<>();
+        candidates.forEach((pipeline, script) -> next.add(new JobSpec.Pipeline(
+                pipeline, script, pipelines().tables(script).withoutGates(ownTopics))));
+        return new JobSpec(
                 name,
                 broker,
                 BrokerLogins.written(broker),
                 ZoneId.systemDefault().getId(),
-                all);
+                all,
+                next);
+    }
+
+    /** Writes the jar, and returns the record for it. */
+    Deployment record(
+            Map<String, PlannedScript> scripts, URI address, List<String> libraries, FlinkDeployer.Wishes wishes)
+            throws IOException {
+        return record(spec(scripts, Map.of()), address, libraries, wishes);
+    }
+
+    Deployment record(JobSpec spec, URI address, List<String> libraries, FlinkDeployer.Wishes wishes)
+            throws IOException {
+        String broker = spec.broker();
         String jar = Deployments.jarName(name, UUID.randomUUID().toString());
         ClusterJar.of(spec, runtime, libraries).write(folder.jar(jar));
         return new Deployment(
@@ -363,7 +392,7 @@ final class JobFiles {
                         null,
                         wishes.savepoints(),
                         wishes.parallelism(),
-                        servedTables(scripts.values()),
+                        servedTables(spec.scripts().values()),
                         new Deployment.Origin(broker, List.of(), List.of(), List.of(), registry),
                         Progress.at(Map.of()),
                         new Deployment.Engine(
@@ -426,10 +455,10 @@ final class JobFiles {
 
     private boolean needsServer(Deployment deployment) {
         JobSpec spec = folder.spec(deployment);
-        Set<String> own = spec.pipelines().stream()
+        Set<String> own = spec.all().stream()
                 .flatMap(each -> each.tables().written().keySet().stream())
                 .collect(Collectors.toSet());
-        return spec.pipelines().stream()
+        return spec.all().stream()
                 .anyMatch(each -> !own.containsAll(each.tables().gated())
                         || each.script().sources().stream().anyMatch(runtime.traits()::isFed));
     }

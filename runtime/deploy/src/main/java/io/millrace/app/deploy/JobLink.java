@@ -207,7 +207,7 @@ final class JobLink implements AutoCloseable {
         HostedStatuses compiled = new HostedStatuses(spec, server.userClasses());
         JobPlan plan = compiled.plan();
         synchronized (probes) {
-            for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
+            for (int pipeline = 0; pipeline < spec.pipelines().size(); pipeline++) {
                 for (GraphNode.SourceNode node : plan.externalSources(pipeline)) {
                     if (!plan.gatedSources(pipeline).contains(node)) {
                         probes.add(plan.createSource(node));

@@ -41,7 +41,17 @@ final class OperatorJob {
                 Map.of(),
                 null,
                 new JobStatus.Point(
-                        JobStatus.Point.TAKEN_BACK, now, false, false, false, null, Map.of(), Map.of(), Map.of())));
+                        JobStatus.Point.TAKEN_BACK,
+                        now,
+                        false,
+                        false,
+                        false,
+                        null,
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        false,
+                        Map.of())));
     }
 
     static boolean isFence(@Nullable JobStatus status) {

@@ -1,6 +1,7 @@
 package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
+import io.millrace.app.job.JobStart;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.planner.result.PlannedTable;
@@ -65,10 +66,18 @@ class RecordedPipelines implements RemotePipelines {
                                         addresses,
                                         engine.files(),
                                         engine.local(),
-                                        engine.start() == null)));
+                                        engine.start() == null,
+                                        isSwitching(deployment))));
             }
         });
         return hosted;
+    }
+
+    private boolean isSwitching(Deployment job) {
+        return job.previous() != null
+                || (!job.awaitsFirstJob()
+                        && job.start().pipelines().values().stream().anyMatch(JobStart.Origin::switchesTables)
+                        && !folder.has(job, Deployments.Mark.CAUGHT_UP));
     }
 
     @Override

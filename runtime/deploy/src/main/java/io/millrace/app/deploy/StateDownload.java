@@ -75,7 +75,7 @@ final class StateDownload implements AutoCloseable {
                                 pipeline.lineage().id(),
                                 export.position(index),
                                 pipeline.skips(),
-                                new JobStart.Carried(carry.folder(), index, pipeline.laneOffset())));
+                                new JobStart.Carried(carry.folder(), index, pipeline.laneOffset(), null)));
             }
         }
         return origins;
@@ -83,7 +83,7 @@ final class StateDownload implements AutoCloseable {
 
     /** Replaces the state folders of some of the job's pipelines. It can be repeated. */
     void install(PipelineStates states, Predicate<JobSpec.Pipeline> isWanted) {
-        for (int index = 0; index < plan.size(); index++) {
+        for (int index = 0; index < spec.pipelines().size(); index++) {
             int own = index;
             JobSpec.Pipeline pipeline = spec.pipelines().get(index);
             if (hasState(pipeline.name()) && isWanted.test(pipeline)) {

@@ -24,6 +24,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Copies the state of pipelines from their folders into a job of the native engine, and back. Both leave their origin as it is. */
 final class StateMoves {
@@ -48,19 +50,19 @@ final class StateMoves {
     /**
      * Writes the state of released pipelines to the broker, and returns how their job starts from it.
      *
-     * @param carried the pipelines whose state is on the cluster already
+     * @param carried the pipelines whose state is on the cluster already, and the candidates
      */
     JobStart upload(Deployment deployment, Map<String, JobStart.Origin> carried) throws Exception {
         JobSpec spec = folder.spec(deployment);
         String run = deployment.progress().run();
         int workers = spec.maxParallelism(deployment.parallelism());
         Map<String, JobStart.Origin> origins = new TreeMap<>(
-                JobStart.fromScratch(run, spec.pipelineNames(), workers).pipelines());
+                JobStart.fromScratch(run, spec.allNames(), workers).pipelines());
         origins.putAll(carried);
         JobPlan plan = spec.compile(new JobStart(run, 0, origins), runtime.userClasses());
         Map<Integer, SettledState> opened = new TreeMap<>();
         try (KafkaJobLog log = folder.openLog(deployment)) {
-            for (int index = 0; index < plan.size(); index++) {
+            for (int index = 0; index < spec.pipelines().size(); index++) {
                 if (!carried.containsKey(plan.pipeline(index).name())
                         && keepsState(spec.pipelines().get(index).script())) {
                     opened.put(index, open(spec.pipelines().get(index), plan.graph(index)));
@@ -81,7 +83,7 @@ final class StateMoves {
             }
             requireRoom(deployment, new JobStart(run, 0, origins), workers);
             requireSameLanes(deployment, new JobStart(run, 0, origins));
-            JobPlan target = plan.from(spec.pipelineNames().stream()
+            JobPlan target = plan.from(spec.allNames().stream()
                     .map(name -> Objects.requireNonNull(origins.get(name)).position())
                     .toList());
             Upload upload = new Upload(log, deployment.name());
@@ -195,9 +197,10 @@ final class StateMoves {
      * Replaces the state folders of a stopped job's pipelines with its state. It can be repeated, and the job can still be started.
      *
      * @param staying the pipelines whose state is left on the cluster instead
+     * @param replaced those whose state is given up, except for their journals
      * @return how a successor takes them over. If the job has not run, it lacks those whose state is still here
      */
-    Map<String, JobStart.Origin> download(ClusterPipeline job, Set<String> staying)
+    Map<String, JobStart.Origin> download(ClusterPipeline job, Set<String> staying, Set<String> replaced)
             throws IOException, InterruptedException {
         Deployment stopped = job.now();
         if (stopped.start().importCount() == 0
@@ -210,13 +213,13 @@ final class StateMoves {
                 return Map.of();
             }
         }
-        JobStart.Carry carry = staying.isEmpty() ? null : new JobStart.Carry(job.carryFolder(), staying);
+        JobStart.Carry carry = staying.isEmpty() ? null : new JobStart.Carry(job.carryFolder(), staying, replaced);
         try (StateDownload download =
                 openDownload(stopped, UUID.randomUUID().toString().substring(0, 8), "")) {
             job.export(download.topic(), carry);
             job.awaitRunning();
             read(job, download);
-            install(download, staying);
+            install(download, Stream.concat(staying.stream(), replaced.stream()).collect(Collectors.toSet()));
             job.cancelExport();
             return carry == null ? Map.of() : download.origins(carry);
         }

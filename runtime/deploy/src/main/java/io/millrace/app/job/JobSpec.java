@@ -1,5 +1,6 @@
 package io.millrace.app.job;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.app.pipeline.ScriptGraphs;
 import io.millrace.base.Json;
 import io.millrace.connect.ConnectorRegistry;
@@ -18,10 +19,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.PipelineOptions;
@@ -35,13 +39,28 @@ import org.jspecify.annotations.Nullable;
  * @param login see {@link BrokerLogins#written}
  * @param timeZone that of the machine that has deployed it, for scripts that set none
  * @param pipelines each after those whose tables it reads
+ * @param candidates the same for new versions that catch up; see {@link JobPipeline#isCandidate}. In the job, they follow the others
  */
 public record JobSpec(
-        String name, String broker, Map<String, String> login, String timeZone, List<Pipeline> pipelines) {
+        String name,
+        String broker,
+        Map<String, String> login,
+        String timeZone,
+        List<Pipeline> pipelines,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Pipeline> candidates) {
     /** Its name in the jar. */
     public static final String FILE = "millrace/job.json";
 
     public record Pipeline(String name, PlannedScript script, JobPipeline.Tables tables) {}
+
+    public JobSpec {
+        candidates = candidates == null ? List.of() : candidates;
+    }
+
+    /** The name within a job of a pipeline's candidate. */
+    public static String candidateName(String pipeline) {
+        return pipeline + "@next";
+    }
 
     public static JobSpec parse(String json) throws IOException {
         return Json.lenientReader().readValue(json, JobSpec.class);
@@ -74,25 +93,55 @@ public record JobSpec(
         ConnectorRegistry registry = ScriptGraphs.connectors(userClasses);
         Map<String, String> defaults = Map.of(TableConfigOptions.LOCAL_TIME_ZONE.key(), timeZone);
         List<JobPipeline> all = new ArrayList<>();
-        for (Pipeline each : pipelines) {
-            JobStart.Origin origin = start.of(each.name());
+        for (Pipeline each : all()) {
+            boolean isCandidate = all.size() >= pipelines.size();
+            String nameInJob = isCandidate ? candidateName(each.name()) : each.name();
+            JobStart.Origin origin = start.of(nameInJob);
             Map<String, String> placeholders =
                     isOnCluster ? FeedPasswords.placeholders(each.script(), registry) : Map.of();
             all.add(new JobPipeline(
-                    new Lineage(each.name(), origin.lineage()),
+                    new Lineage(nameInJob, origin.lineage()),
                     connectors -> Secrets.withPlaceholders(
                             placeholders, () -> ScriptGraphs.link(each.script(), defaults, connectors, userClasses)),
                     origin.position(),
                     origin.skips(),
                     origin.carried() == null ? all.size() : origin.carried().laneOffset(),
                     each.tables(),
-                    () -> ScriptGraphs.deadLetters(broker, each.name(), each.script())));
+                    () -> ScriptGraphs.deadLetters(broker, each.name(), each.script()),
+                    isCandidate));
         }
         return new JobPlan(all, registry, userClasses);
     }
 
     public List<String> pipelineNames() {
         return pipelines.stream().map(Pipeline::name).toList();
+    }
+
+    /** With the candidates. */
+    public List<Pipeline> all() {
+        return Stream.concat(pipelines.stream(), candidates.stream()).toList();
+    }
+
+    /** Their names within the job. */
+    public List<String> allNames() {
+        return Stream.concat(pipelineNames().stream(), candidates.stream().map(each -> candidateName(each.name())))
+                .toList();
+    }
+
+    /** A new map, in the order of the pipelines. */
+    public Map<String, PlannedScript> scripts() {
+        Map<String, PlannedScript> scripts = new LinkedHashMap<>();
+        pipelines.forEach(each -> scripts.put(each.name(), each.script()));
+        return scripts;
+    }
+
+    public boolean hasSameCandidates(JobSpec other) {
+        return allNames().equals(other.allNames())
+                && IntStream.range(0, candidates.size()).allMatch(index -> candidates
+                        .get(index)
+                        .script()
+                        .sql()
+                        .equals(other.candidates.get(index).script().sql()));
     }
 
     /** The options of Flink that its scripts set; of two values, the later one. */

@@ -5,6 +5,7 @@ import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.job.CarriedInput;
 import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.run.DataflowPosition;
 import java.io.IOException;
@@ -36,8 +37,15 @@ public record JobStart(String run, long importCount, Map<String, Origin> pipelin
     /** With {@link #EXPORT_OPTION}, a {@link Carry} as JSON. */
     public static final String CARRY_OPTION = "millrace.job.carry";
 
-    /** The pipelines whose state a job writes to a shared folder, for its successor. */
-    public record Carry(String folder, Set<String> pipelines) {
+    /** The pipelines whose state a job writes to a shared folder, for its successor, and those of which it writes only the journals. */
+    public record Carry(
+            String folder,
+            Set<String> pipelines,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<String> replaced) {
+        public Carry {
+            replaced = replaced == null ? Set.of() : replaced;
+        }
+
         public String toOption() {
             return Json.mapper().valueToTree(this).toString();
         }
@@ -47,8 +55,13 @@ public record JobStart(String run, long importCount, Map<String, Origin> pipelin
      * Where an earlier job has left the state of a pipeline; see {@link io.millrace.engine.job.CarriedState}.
      *
      * @param index of the pipeline in that job
+     * @param changes null if there are none, as the jars of earlier releases require
      */
-    public record Carried(String folder, int index, int laneOffset) {}
+    public record Carried(
+            String folder,
+            int index,
+            int laneOffset,
+            @JsonInclude(JsonInclude.Include.NON_NULL) CarriedInput.@Nullable Changes changes) {}
 
     /**
      * @param lineage see {@link io.millrace.dataflow.Lineage#id}
@@ -62,16 +75,30 @@ public record JobStart(String run, long importCount, Map<String, Origin> pipelin
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Carried carried) {
         /** Of a pipeline without state. */
-        static Origin initial(int shards) {
+        public static Origin initial(int shards, List<Transition.Skip> skips) {
             return new Origin(
-                    UUID.randomUUID().toString(), DataflowPosition.initial().withShards(shards), List.of(), null);
+                    UUID.randomUUID().toString(), DataflowPosition.initial().withShards(shards), skips, null);
+        }
+
+        /** For one that is carried. */
+        public Origin with(CarriedInput.Changes changes) {
+            Carried from = Objects.requireNonNull(carried);
+            return new Origin(
+                    lineage, position, skips, new Carried(from.folder(), from.index(), from.laneOffset(), changes));
+        }
+
+        /** Whether the job begins by giving the pipeline's tables the rows of a new version. */
+        public boolean switchesTables() {
+            return carried != null
+                    && carried.changes() != null
+                    && carried.changes().wasCandidate();
         }
     }
 
     /** @param workers how many the job must be able to have */
     public static JobStart fromScratch(String run, Collection<String> pipelines, int workers) {
         Map<String, Origin> origins = new TreeMap<>();
-        pipelines.forEach(name -> origins.put(name, Origin.initial(shardsFor(workers))));
+        pipelines.forEach(name -> origins.put(name, Origin.initial(shardsFor(workers), List.of())));
         return new JobStart(run, 0, origins);
     }
 

@@ -22,6 +22,12 @@ record SharedFolder(String location) implements CarriedState.Folder {
         return path.getFileSystem().open(path);
     }
 
+    @Override
+    public boolean has(String name) throws IOException {
+        Path path = new Path(location, name);
+        return path.getFileSystem().exists(path);
+    }
+
     void delete() {
         Path path = new Path(location);
         try {

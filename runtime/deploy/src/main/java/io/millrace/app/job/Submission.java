@@ -2,6 +2,7 @@ package io.millrace.app.job;
 
 import io.millrace.base.Json;
 import io.millrace.engine.job.BlobStore;
+import io.millrace.engine.job.CarriedInput;
 import io.millrace.engine.job.CarriedState;
 import io.millrace.engine.job.JobLog;
 import io.millrace.engine.job.JobPlan;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,7 +71,13 @@ record Submission(
             JobStart.Carried from =
                     loaded.start().of(loaded.plan().pipeline(index).name()).carried();
             if (from != null) {
-                CarriedState.read(new SharedFolder(from.folder()), from.index(), loaded.plan(), index, stage, store);
+                new CarriedInput(
+                                new SharedFolder(from.folder()),
+                                from.index(),
+                                Objects.requireNonNullElse(from.changes(), CarriedInput.Changes.NONE),
+                                loaded.plan(),
+                                index)
+                        .read(stage, store);
             }
         }
     }
@@ -82,14 +91,17 @@ record Submission(
                 .forEach(SharedFolder::delete);
     }
 
-    CarriedState.@Nullable Export carriedExport() throws IOException {
+    CarriedState.Export carriedExport() throws IOException {
         if (carry == null) {
-            return null;
+            return CarriedState.Export.NOTHING;
         }
         JobStart.Carry parsed = Json.mapper().readValue(carry, JobStart.Carry.class);
         return new CarriedState.Export(
-                new SharedFolder(parsed.folder()),
-                parsed.pipelines().stream().map(spec().pipelineNames()::indexOf).collect(Collectors.toSet()));
+                new SharedFolder(parsed.folder()), indexes(parsed.pipelines()), indexes(parsed.replaced()));
+    }
+
+    private Set<Integer> indexes(Set<String> pipelines) throws IOException {
+        return pipelines.stream().map(spec().allNames()::indexOf).collect(Collectors.toSet());
     }
 
     /** An equal share of the process's memory for each of its slots. */

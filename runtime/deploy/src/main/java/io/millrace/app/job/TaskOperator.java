@@ -52,7 +52,12 @@ final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInp
     public void initializeState(StateInitializationContext context) throws Exception {
         JobPlan plan = submission.plan();
         if (stage == plan.stageCount()) {
-            task = new Tail(plan, restore(plan.lanes().only(0)), submission.openLog(), submission::deleteCarried);
+            task = new Tail(
+                    plan,
+                    restore(plan.lanes().only(0), context),
+                    submission.openLog(),
+                    submission::deleteCarried,
+                    submission.carriedExport());
             return;
         }
         Environment flink = getContainingTask().getEnvironment();
@@ -62,15 +67,11 @@ final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInp
                 .get(index);
         Frames frames =
                 new Frames(this::emit, lanesOfTasks(plan, flink.getWriter(0).getNumberOfSubpartitions()));
-        BlobStore restored = restore(lanes);
-        if (!context.isRestored()) {
-            submission.readCarried(stage, restored);
-        }
         task = new Stage(
                 plan,
                 stage,
                 lanes,
-                restored,
+                restore(lanes, context),
                 Submission.budgetOfSlot(index, slots),
                 frames,
                 submission.carriedExport());
@@ -84,7 +85,7 @@ final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInp
                 .toList();
     }
 
-    private BlobStore restore(Lanes lanes) throws IOException {
+    private BlobStore restore(Lanes lanes, StateInitializationContext context) throws IOException {
         BlobStore own = new BlobStore(lanes);
         store = own;
         files = new CheckpointFiles(own, new KeyGroupRange(lanes.first(), lanes.last()));
@@ -93,6 +94,9 @@ final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInp
                 .getTaskStateManager()
                 .prioritizedOperatorState(getOperatorID())
                 .getJobManagerManagedKeyedState());
+        if (!context.isRestored()) {
+            submission.readCarried(stage, own);
+        }
         return own;
     }
 

@@ -68,7 +68,8 @@ class JobRecordsTest {
         Deployment job =
                 Json.mapper().readValue(record.formatted("2", record.formatted("1", "null")), Deployment.class);
 
-        assertThat(job.start().of("debits").carried()).isEqualTo(new JobStart.Carried("s3://b/millrace-state-q", 2, 3));
+        assertThat(job.start().of("debits").carried())
+                .isEqualTo(new JobStart.Carried("s3://b/millrace-state-q", 2, 3, null));
         assertThat(job.previous()).extracting(Deployment::jobId).isEqualTo("1");
         assertThat(Json.mapper()
                         .readValue("{\"version\": 1, \"runs\": {\"r\": \"1\"}}", JobOperation.Intent.class)
@@ -113,6 +114,8 @@ class JobRecordsTest {
                         "c/1",
                         Map.of("a t-0", 1028L),
                         Map.of("s", new JobStatus.Table(new LogEnds("b", Map.of("s-0", 4L)), 3)),
+                        Map.of(),
+                        false,
                         Map.of()));
         assertThat(Json.mapper()
                         .writeValueAsString(

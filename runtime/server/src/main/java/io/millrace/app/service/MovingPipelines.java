@@ -2,8 +2,10 @@ package io.millrace.app.service;
 
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PlanFaults;
+import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.engine.align.Timeline;
+import io.millrace.engine.delivery.Destination;
 import io.millrace.engine.job.JobPipeline;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectFile;
@@ -112,7 +114,34 @@ public final class MovingPipelines {
                 folded.add(table.name());
             }
         }
-        return new JobPipeline.Tables(read, written, folded, gated);
+        Set<String> keyed = destinations(script).stream()
+                .filter(table -> table.kind() == Destination.Kind.KEYED)
+                .map(Destination::table)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return new JobPipeline.Tables(read, written, folded, gated, keyed);
+    }
+
+    /** See {@link StateTransitions#destinations}. */
+    public List<Destination> destinations(PlannedScript script) {
+        return new StateTransitions(project.states(), runtime.traits()).destinations(script);
+    }
+
+    /** Whether the sources of a script still have all their events. */
+    public boolean keepsHistory(PlannedScript script) {
+        return new RebuildHarms(runtime, project).keepsHistory(script);
+    }
+
+    /** Whether a pipeline has ever run in {@code millrace up}. */
+    public boolean hasState(String pipeline) {
+        return project.states().pipelines().contains(pipeline);
+    }
+
+    /** The pipelines of some files. */
+    public Set<String> namesIn(Set<String> files) {
+        return pipelines()
+                .filter(pipeline -> files.contains(fileOf(pipeline)))
+                .map(Pipeline::name)
+                .collect(Collectors.toSet());
     }
 
     private boolean isWrittenInProject(PlannedTable table) {

@@ -62,6 +62,15 @@ public final class RebuildHarms {
         return harms;
     }
 
+    /** False also if the sources cannot be asked. */
+    public boolean keepsHistory(PlannedScript script) {
+        try {
+            return script.sources().stream().allMatch(source -> history.loss(source, script) == null);
+        } catch (BrokerException | MillraceException e) {
+            return false;
+        }
+    }
+
     /** Whether a sink collects rows, as opposed to a table that equals its query. */
     public boolean isLog(PlannedTable sink, Set<String> maintained) {
         return !runtime.traits().isIdempotent(sink) && !(sink.isServed() && maintained.contains(sink.name()));

@@ -1,7 +1,5 @@
 package io.millrace.server.control;
 
-import static java.util.Objects.requireNonNull;
-
 import io.millrace.engine.align.Timeline;
 import io.millrace.engine.run.Alignment;
 import io.millrace.planner.catalog.ProjectCatalog;
@@ -14,7 +12,6 @@ import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.server.supervisor.Supervisor;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -26,16 +23,12 @@ final class HostedPipelines implements RemotePipelines.Server {
     /** After so many the pipelines are stopped all the same, and {@code millrace deploy} says what keeps their state from moving. */
     private static final int DRAIN_ATTEMPTS = 10;
 
-    /** The same for a wait that is not timed, and is repeated twice a second. */
-    private static final int MAX_LOOKS = 60;
-
     private final ProjectPipelineFactory factory;
     private final Map<String, Supervisor> supervisors;
     private final Notices notices;
     private volatile Map<String, Found> differences = Map.of();
     private @Nullable ProjectCatalog compared;
     private int attempts;
-    private int looks;
 
     private record Found(JobDifference difference, long sinceMillis) {}
 
@@ -83,24 +76,13 @@ final class HostedPipelines implements RemotePipelines.Server {
         leaving.keySet()
                 .removeIf(name -> !hosted.containsKey(name) || !hosted.get(name).takesState());
         if (!leaving.isEmpty()
-                && (leaving.values().stream().anyMatch(Supervisor::isChanging)
-                        || isReadingJob(leaving.keySet(), hosted)
-                        || !drain(leaving.keySet()))) {
+                && (leaving.values().stream().anyMatch(Supervisor::isChanging) || !drain(leaving.keySet()))) {
             return leaving.keySet();
         }
         attempts = 0;
-        looks = 0;
         leaving.values().forEach(Supervisor::settleOnClose);
         leaving.values().forEach(Supervisor::end);
         return Set.of();
-    }
-
-    /** The job that they join has stopped, and hands them only what it computes from now on. */
-    private boolean isReadingJob(Set<String> leaving, Map<String, RemotePipelines.Hosted> hosted) {
-        Set<String> joined = new HashSet<>(hosted.keySet());
-        joined.removeIf(name ->
-                leaving.contains(name) || !requireNonNull(hosted.get(name)).takesState());
-        return !timeline().haveTakenLastPoints(leaving, joined) && ++looks < MAX_LOOKS;
     }
 
     private boolean drain(Set<String> pipelines) {

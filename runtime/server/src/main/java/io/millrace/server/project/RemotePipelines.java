@@ -58,9 +58,15 @@ public interface RemotePipelines extends AutoCloseable {
      * @param files those of its job, named as for {@link #hasFile}
      * @param local the pipelines of those files that run here, while an edit is applied to them
      * @param takesState whether its job is about to take over the state that it has here
+     * @param isSwitching whether its tables may still have the rows of the previous job's SQL
      */
     record Hosted(
-            PlannedScript script, Addresses addresses, List<String> files, List<String> local, boolean takesState) {}
+            PlannedScript script,
+            Addresses addresses,
+            List<String> files,
+            List<String> local,
+            boolean takesState,
+            boolean isSwitching) {}
 
     /** By name. */
     default Map<String, Hosted> hosted() {

@@ -36,7 +36,8 @@ public final class RunningSql {
         ProjectPlans plans = factory.plans();
         RemotePipelines.Hosted deployed = plans.hosted().get(name);
         if (deployed != null) {
-            return plans.sourceOf(name, deployed.script()).isPresent();
+            return !deployed.isSwitching()
+                    && plans.sourceOf(name, deployed.script()).isPresent();
         }
         Supervisor supervisor = supervisors.apply(name);
         if (supervisor == null) {

@@ -1,0 +1,163 @@
+package io.millrace.engine.job;
+
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.DeadLetters;
+import io.millrace.dataflow.Lineage;
+import io.millrace.dataflow.Sink;
+import io.millrace.dataflow.SinkWriter;
+import io.millrace.dataflow.StagedOutput;
+import io.millrace.dataflow.Steps;
+import io.millrace.dataflow.VersionedSink;
+import io.millrace.engine.epoch.Watermarks;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.journal.Entries;
+import io.millrace.engine.journal.JournalCodec;
+import io.millrace.engine.journal.JournalEntry;
+import io.millrace.engine.journal.RowDifference;
+import io.millrace.engine.journal.RowImage;
+import io.millrace.engine.journal.RowJournal;
+import io.millrace.engine.journal.TemporaryFiles;
+import io.millrace.engine.run.SinkJournals;
+import io.millrace.engine.run.TableCalls;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the tables of a pipeline the rows that it has computed as a candidate in the previous job. Only the differences are written: to the
+ * rows of a served table, and to the previous version's journal of any other. It can be repeated until the pipeline runs.
+ */
+final class TableSwitch {
+    /** The same in every attempt, so that a destination which remembers its epochs can skip those that it has. */
+    private static final long COMMIT_BYTES = 16L << 20;
+
+    private final JobPlan plan;
+    private final JobPipeline pipeline;
+    private final Graph graph;
+    private final TemporaryFiles next;
+    private final TemporaryFiles previous;
+
+    /** Copies what it needs, on the task's thread. */
+    TableSwitch(JobPlan plan, int index, Blobs blobs) throws IOException {
+        this.plan = plan;
+        this.pipeline = plan.pipeline(index);
+        this.graph = plan.graph(index);
+        this.next = TailJournals.load(blobs, BlobNames.journals(index));
+        this.previous = TailJournals.load(blobs, BlobNames.previousJournals(index));
+    }
+
+    /** The tail's blobs that say that a pipeline's switch may be unfinished, or that only the switch needs. */
+    static List<String> blobsOf(int pipeline, Blobs blobs) {
+        return blobs.names(BlobNames.switching(pipeline));
+    }
+
+    /** Once, from any thread. */
+    void run() throws IOException {
+        try (next;
+                previous;
+                DeadLetters letters = pipeline.deadLetters().get()) {
+            for (String table : graph.sinks().stream()
+                    .map(GraphNode.SinkNode::table)
+                    .distinct()
+                    .toList()) {
+                var unused = TableCalls.write(table, () -> {
+                    write(table, letters);
+                    return true;
+                });
+                Steps.done("table switched");
+            }
+        }
+    }
+
+    private void write(String table, DeadLetters letters) throws Exception {
+        JournalCodec codec = SinkJournals.codec(graph, table);
+        RowJournal journal = new RowJournal(next, table, codec.layout());
+        if (!journal.isComplete()) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    "The state of " + pipeline.name() + " lacks the new rows of " + table,
+                    "Compute them again with 'millrace deploy --begin-anew'.",
+                    null);
+        }
+        try (Sink sink = plan.createSink(graph.sinksOf(table).get(0));
+                Entries rows = journal.read(RowJournal.ALL, RowJournal.ALL)) {
+            sink.open();
+            if (sink instanceof VersionedSink served) {
+                replace(served, rows, codec, letters);
+            } else {
+                RowJournal delivered = new RowJournal(previous, table, codec.layout());
+                try (Entries before = delivered.read(RowJournal.ALL, RowJournal.ALL)) {
+                    correct(sink, new RowDifference(before, rows), codec, letters);
+                }
+            }
+        }
+    }
+
+    /** One commit has the difference, and makes the pipeline the table's owner. */
+    private void replace(VersionedSink sink, Entries rows, JournalCodec codec, DeadLetters letters) throws Exception {
+        if (pipeline.lineage().id().equals(sink.owner(pipeline.lineage()))) {
+            return;
+        }
+        sink.hide();
+        var unused = sink.resume(pipeline.lineage().ofInsert(1));
+        try (RowImage shown = new RowImage(next, "shown");
+                RowImage wanted = new RowImage(next, "wanted");
+                VersionedSink.Reader reader = sink.read()) {
+            reader.readToEnd(shown);
+            rows.forEachGroup(group -> sink.encode(codec.decode(group), wanted));
+            try (VersionedSink.Difference difference = sink.newDifference();
+                    Entries before = shown.read();
+                    RowDifference changes = new RowDifference(before, wanted.read())) {
+                for (RowDifference.Change change = changes.next(); change != null; change = changes.next()) {
+                    difference.add(change.correction().key(), content(change.before()), content(change.after()));
+                }
+                commit(sink, pipeline.position().epoch(), difference.stage(), letters);
+            }
+        }
+        sink.show();
+    }
+
+    private static byte @Nullable [] content(@Nullable JournalEntry entry) {
+        return entry == null ? null : entry.row();
+    }
+
+    /** The commits are numbered under a name of their own, apart from the pipeline's epochs. */
+    private void correct(Sink sink, RowDifference changes, JournalCodec codec, DeadLetters letters) throws Exception {
+        long remembered = sink.resume(new Lineage(
+                        pipeline.name() + "@switch", pipeline.lineage().id()))
+                .orElse(0);
+        for (long number = 1; ; number++) {
+            List<JournalEntry> rows = changes.nextCorrections(COMMIT_BYTES, sink.needsOldRows());
+            if (rows.isEmpty()) {
+                return;
+            } else if (number > remembered) {
+                // A row that moves to another key must not meet itself in a unique index.
+                rows.sort(Comparator.comparing(row -> row.kind() != JournalEntry.Kind.DELETED));
+                try (SinkWriter writer = sink.createWriter()) {
+                    Entries.of(rows).forEachGroup(group -> writer.write(codec.decode(group)));
+                    commit(sink, number, writer.stage(), letters);
+                }
+            }
+        }
+    }
+
+    private void commit(Sink sink, long epoch, @Nullable StagedOutput staged, DeadLetters letters) throws Exception {
+        CompletableFuture<Void> done = staged == null ? Sink.DELIVERED : sink.commit(epoch, List.of(staged));
+        sink.advanceTime(Watermarks.UNKNOWN, pipeline.position().clockMillis());
+        try {
+            done.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
+        List<DeadLetter> refused = sink.takeRefused();
+        if (!refused.isEmpty()) {
+            letters.accept(refused);
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.millrace.app.deploy;
+
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.base.Backoff;
+import io.millrace.base.Threads;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.data.Secrets;
+import io.millrace.server.project.Project;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deploys, in the leader, the jobs that are {@linkplain Deployments.Mark#FOLLOWS marked to follow} a migration or DDL. It accepts no loss,
+ * and leaves a stopped job alone. The mark stays until the job has its new SQL, so another leader continues after a kill.
+ */
+final class JobFollower implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JobFollower.class);
+    private static final Backoff RETRIES = Backoff.exponential(Duration.ofSeconds(10), Duration.ofMinutes(10));
+    private static final long CLOSE_MILLIS = 10_000;
+
+    private final Project project;
+    private final PipelineRuntime runtime;
+    private final Deployments folder;
+    private final Consumer<String> notices;
+
+    /** By job. Of the running thread, or else of the caller of {@link #look}. */
+    private final Map<String, Attempt> attempts = new HashMap<>();
+
+    private @Nullable Thread thread;
+    private boolean isClosed;
+
+    /** @param dueNanos when to try again; null to wait for other files */
+    private record Attempt(
+            String digest, long failures, @Nullable Long dueNanos) {}
+
+    JobFollower(Project project, PipelineRuntime runtime, Consumer<String> notices) {
+        this.project = project;
+        this.runtime = runtime;
+        this.folder = new Deployments(project.folder());
+        this.notices = notices;
+    }
+
+    /** Begins to deploy a marked job, unless one is being deployed. */
+    synchronized void look() {
+        if (isClosed || (thread != null && thread.isAlive())) {
+            return;
+        }
+        for (Deployment job : folder.readable()) {
+            String digest = folder.text(job, Deployments.Mark.FOLLOWS);
+            if (digest == null) {
+                attempts.remove(job.name());
+            } else if (job.isOnSessionCluster() && !job.isStopped() && isDue(job.name(), digest)) {
+                thread = Threads.startDaemon("deploy-" + job.name(), () -> attempt(job.name(), digest));
+                return;
+            }
+        }
+    }
+
+    private boolean isDue(String job, String digest) {
+        Attempt last = attempts.get(job);
+        return last == null
+                || !last.digest().equals(digest)
+                || (last.dueNanos() != null && System.nanoTime() - last.dueNanos() >= 0);
+    }
+
+    private void attempt(String job, String digest) {
+        try {
+            if (deploy(job, digest)) {
+                attempts.put(job, new Attempt(digest, 0, null));
+            }
+        } catch (Exception e) {
+            if (Thread.currentThread().isInterrupted() || e instanceof InterruptedException) {
+                return;
+            }
+            LOG.debug("{} cannot be deployed.", job, e);
+            Attempt last = attempts.get(job);
+            long failures = last != null && last.digest().equals(digest) ? last.failures() + 1 : 1;
+            boolean mayPass = !(e instanceof MillraceException known)
+                    || Set.of(ErrorCode.UNAVAILABLE, ErrorCode.EXHAUSTED, ErrorCode.IO)
+                            .contains(known.code());
+            attempts.put(
+                    job,
+                    new Attempt(
+                            digest,
+                            failures,
+                            mayPass
+                                    ? System.nanoTime()
+                                            + RETRIES.delay(failures).toNanos()
+                                    : null));
+            notices.accept("error: " + job + " cannot follow the change on its cluster"
+                    + (mayPass ? " for now: " : ": ") + Secrets.hide(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Returns false if another command is under way, or has stopped the job. */
+    private boolean deploy(String name, String digest) throws Exception {
+        try (JobOperation operation = JobOperation.tryBegin(project.folder(), notices)) {
+            Deployment job = folder.find(name).orElse(null);
+            if (operation == null || job == null || job.isStopped()) {
+                return false;
+            }
+            JobDeployer.Target target = new JobDeployer.Target(
+                    project.folder(),
+                    name,
+                    Set.copyOf(job.files()),
+                    project.variables(),
+                    project.runFolders(),
+                    project.states().addresses());
+            JobDeployer deployer = new JobDeployer(operation, target, runtime, notices, harm -> false);
+            // With other files, the server is about to decide again.
+            if (deployer.digestOfFiles().equals(digest)) {
+                deployer.deploy(job.address(), new FlinkDeployer.Wishes(project.bootstrapServers(), null, null, false));
+            }
+            return true;
+        }
+    }
+
+    @Override
+    public void close() {
+        Thread running;
+        synchronized (this) {
+            isClosed = true;
+            running = thread;
+        }
+        if (running != null) {
+            running.interrupt();
+            try {
+                TimeUnit.MILLISECONDS.timedJoin(running, CLOSE_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}
