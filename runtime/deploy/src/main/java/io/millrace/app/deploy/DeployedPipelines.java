@@ -2,6 +2,7 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.KafkaJobLog;
+import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.UserLibraries;
 import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
@@ -15,6 +16,7 @@ import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.server.project.Journal;
+import io.millrace.server.project.Project;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,6 +63,8 @@ public final class DeployedPipelines extends RecordedPipelines {
     /** Null unless this process leads the project. */
     private volatile @Nullable Consumer<String> notices;
 
+    private volatile @Nullable JobFollower follower;
+
     private volatile @Nullable String problem;
     private boolean isClosed;
 
@@ -104,6 +108,7 @@ public final class DeployedPipelines extends RecordedPipelines {
     private void look() {
         try {
             endInterruptedOperation();
+            Optional.ofNullable(follower).ifPresent(JobFollower::look);
             newest = folder.all().stream()
                     .flatMap(each -> each.engine() == null ? Stream.of(look(each)) : lookAtJob(each).stream())
                     .toList();
@@ -192,9 +197,24 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     @Override
-    public void lead(Path states, Consumer<String> newNotices) {
-        LocalServer.announce(project, states);
+    public void lead(Project led, PipelineRuntime runtime, Consumer<String> newNotices) {
+        LocalServer.announce(project, led.states().root());
         notices = newNotices;
+        follower = new JobFollower(led, runtime, newNotices);
+    }
+
+    @Override
+    public void follow(Set<List<String>> wanted, String digest) {
+        folder.readable()
+                .forEach(
+                        job -> folder.set(job, Deployments.Mark.FOLLOWS, wanted.contains(job.files()) ? digest : null));
+    }
+
+    @Override
+    public boolean follows(List<String> files, String digest) {
+        return folder.readable().stream()
+                .anyMatch(
+                        job -> job.files().equals(files) && digest.equals(folder.text(job, Deployments.Mark.FOLLOWS)));
     }
 
     @Override
@@ -291,6 +311,7 @@ public final class DeployedPipelines extends RecordedPipelines {
     @Override
     public synchronized void close() {
         isClosed = true;
+        Optional.ofNullable(follower).ifPresent(JobFollower::close);
         unlink(any -> true);
         liveness.close();
         timer.shutdownNow();

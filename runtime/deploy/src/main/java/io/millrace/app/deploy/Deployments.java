@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which pipelines of a folder run on a cluster.
@@ -50,11 +51,13 @@ final class Deployments {
 
     private record Parsed(String json, Deployment deployment) {}
 
-    /** What {@code millrace up} has seen of a deployment. Each is a file with the {@link Progress#run} for which it holds. */
+    /** What {@code millrace up} has seen of a deployment. Each is a file with the {@link Progress#run} for which it holds, unless it says otherwise. */
     enum Mark {
         /** Its pipelines no longer run here. */
         RELEASED,
-        CAUGHT_UP
+        CAUGHT_UP,
+        /** The leader is to deploy it again. The file has the digest of the SQL files for which that holds. */
+        FOLLOWS
     }
 
     /** @param project the folder with the SQL files */
@@ -92,21 +95,34 @@ final class Deployments {
     }
 
     boolean has(Deployment deployment, Mark mark) {
+        return deployment.progress().run().equals(text(deployment, mark));
+    }
+
+    /** Null if there is no such mark. */
+    @Nullable
+    String text(Deployment deployment, Mark mark) {
         Path file = file(deployment.name(), mark);
         try {
-            return Files.readString(file).equals(deployment.progress().run());
+            return Files.readString(file);
         } catch (NoSuchFileException e) {
-            return false;
+            return null;
         } catch (IOException e) {
             throw cannotBe("read", file, e);
         }
     }
 
     void set(Deployment deployment, Mark mark) {
+        set(deployment, mark, deployment.progress().run());
+    }
+
+    /** @param text null removes the mark */
+    void set(Deployment deployment, Mark mark, @Nullable String text) {
         Path file = file(deployment.name(), mark);
         try {
-            if (!has(deployment, mark)) {
-                AtomicFile.write(file, deployment.progress().run());
+            if (text == null) {
+                Files.deleteIfExists(file);
+            } else if (!text.equals(text(deployment, mark))) {
+                AtomicFile.write(file, text);
             }
         } catch (IOException e) {
             throw cannotBe("written", file, e);

@@ -88,6 +88,11 @@ public final class JobDeployer {
         return !files.jobs().isEmpty() && files.jobs().get(0).operator() != null;
     }
 
+    /** Of the files that it would deploy. */
+    String digestOfFiles() {
+        return files.pipelines().digestOfFiles();
+    }
+
     /** Deploys the same files through that operator. */
     public OperatorDeployer operator() {
         return operator;

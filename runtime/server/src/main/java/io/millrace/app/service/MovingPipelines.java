@@ -136,6 +136,11 @@ public final class MovingPipelines {
         return project.states().pipelines().contains(pipeline);
     }
 
+    /** See {@link ProjectPlans#digestOfFiles}. */
+    public String digestOfFiles() {
+        return plans.digestOfFiles();
+    }
+
     /** The pipelines of some files. */
     public Set<String> namesIn(Set<String> files) {
         return pipelines()

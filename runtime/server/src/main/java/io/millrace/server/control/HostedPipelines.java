@@ -1,19 +1,28 @@
 package io.millrace.server.control;
 
+import io.millrace.app.foreign.ForeignServer;
+import io.millrace.data.MillraceException;
 import io.millrace.engine.align.Timeline;
 import io.millrace.engine.run.Alignment;
 import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.server.project.JobDifference;
 import io.millrace.server.project.Notices;
+import io.millrace.server.project.ProjectPlans;
 import io.millrace.server.project.RemotePipelines;
 import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.server.supervisor.Supervisor;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The server's side of the jobs that run the native engine: it hands pipelines over to them. For the thread that follows the files. */
@@ -25,44 +34,126 @@ final class HostedPipelines implements RemotePipelines.Server {
 
     private final ProjectPipelineFactory factory;
     private final Map<String, Supervisor> supervisors;
+    private final RemotePipelines elsewhere;
     private final Notices notices;
+    private final FollowedChanges followed = new FollowedChanges();
+
+    /** By path, what DDL has written since the last comparison; empty for a deleted file. */
+    private final Map<String, String> writtenByDdl = new HashMap<>();
+
     private volatile Map<String, Found> differences = Map.of();
     private @Nullable ProjectCatalog compared;
     private int attempts;
 
-    private record Found(JobDifference difference, long sinceMillis) {}
+    private record Found(JobDifference difference, boolean isFollowed, long sinceMillis) {}
 
     /** @param supervisors a live view, by pipeline */
-    HostedPipelines(ProjectPipelineFactory factory, Map<String, Supervisor> supervisors, Notices notices) {
+    HostedPipelines(
+            ProjectPipelineFactory factory,
+            Map<String, Supervisor> supervisors,
+            RemotePipelines elsewhere,
+            Notices notices) {
+        this.elsewhere = elsewhere;
         this.notices = notices;
         this.factory = factory;
         this.supervisors = supervisors;
     }
 
-    /** Finds out how the jobs differ from the files, if either have changed. */
+    /** The newest catalog has these files as DDL has left them. */
+    void changedByDdl(Set<String> paths) {
+        if (!factory.plans().hosted().isEmpty()) {
+            Map<String, String> texts = factory.plans().texts();
+            paths.forEach(path -> writtenByDdl.put(path, texts.getOrDefault(path, "")));
+        }
+    }
+
+    /** Finds out how the jobs differ from the files, if either have changed, and which of them are to follow. */
     void compareWithFiles() {
         ProjectCatalog catalog = factory.plans().catalog();
         if (catalog.equals(compared)) {
             return;
         }
+        Map<String, JobDifference> found =
+                JobDifference.of(factory.plans(), factory.project().states().addresses());
+        Set<List<String>> following = follow(found.keySet());
         Map<String, Found> next = new HashMap<>();
-        JobDifference.of(factory.plans(), factory.project().states().addresses())
-                .forEach((name, difference) -> {
-                    Found known = differences.get(name);
-                    if (known == null || !known.difference().equals(difference)) {
-                        notices.say(name, name + ": " + difference.reason() + " " + JobDifference.HINT);
-                        known = new Found(difference, System.currentTimeMillis());
-                    }
-                    next.put(name, known);
-                });
+        found.forEach((name, difference) -> {
+            Found known = differences.get(name);
+            boolean isFollowed =
+                    following.stream().anyMatch(files -> pipelinesOf(files).contains(name));
+            if (known == null || !known.difference().equals(difference) || known.isFollowed() != isFollowed) {
+                notices.say(name, name + ": " + difference.reason() + " " + JobDifference.hint(isFollowed));
+                known = new Found(difference, isFollowed, System.currentTimeMillis());
+            }
+            next.put(name, known);
+        });
         differences = next;
         compared = catalog;
+    }
+
+    /** Records and returns the files of the jobs that the leader is to deploy. */
+    private Set<List<String>> follow(Set<String> differing) {
+        ProjectPlans plans = factory.plans();
+        Map<List<String>, FollowedChanges.Job> jobs = new HashMap<>();
+        for (RemotePipelines.Hosted each : plans.hosted().values()) {
+            jobs.computeIfAbsent(each.files(), files -> describe(pipelinesOf(files), differing));
+        }
+        Map<String, String> texts = jobs.isEmpty() ? Map.of() : plans.texts();
+        String digest = jobs.isEmpty() ? "" : plans.digestOfFiles();
+        Set<String> schemas = jobs.isEmpty()
+                ? Set.of()
+                : ForeignServer.of(plans.catalog()).stream()
+                        .map(ForeignServer::file)
+                        .collect(Collectors.toSet());
+        Set<List<String>> following = followed.update(
+                texts,
+                jobs,
+                path -> schemas.contains(path) || texts.getOrDefault(path, "").equals(writtenByDdl.get(path)),
+                files -> elsewhere.follows(files, digest));
+        elsewhere.follow(following, digest);
+        writtenByDdl.clear();
+        return following;
+    }
+
+    /** Those of a job, and those in its files. */
+    private Set<String> pipelinesOf(List<String> files) {
+        Set<String> names = new TreeSet<>();
+        factory.plans().hosted().forEach((name, each) -> {
+            if (each.files().equals(files)) {
+                names.add(name);
+            }
+        });
+        factory.plans().catalog().pipelines().stream()
+                .filter(pipeline -> !pipeline.statements().isEmpty()
+                        && files.contains(
+                                ProjectFiles.pipelineName(pipeline.file().path())))
+                .forEach(pipeline -> names.add(pipeline.name()));
+        return names;
+    }
+
+    private FollowedChanges.Job describe(Set<String> pipelines, Set<String> differing) {
+        Map<String, String> running = new HashMap<>();
+        Map<String, String> wanted = new HashMap<>();
+        for (String name : pipelines) {
+            Optional.ofNullable(factory.plans().hosted().get(name))
+                    .ifPresent(each -> running.put(name, each.script().sql()));
+            try {
+                Optional.ofNullable(factory.plans().plan(name))
+                        .ifPresent(script -> wanted.put(name, script.sql() + script.sourceDigests()));
+            } catch (MillraceException e) {
+                wanted.put(name, String.valueOf(e.getMessage()));
+            }
+        }
+        // A pipeline that is applying an edit here has yet to join its job.
+        boolean differs =
+                !Collections.disjoint(pipelines, differing) || !running.keySet().equals(pipelines);
+        return new FollowedChanges.Job(differs, running, wanted);
     }
 
     /** From any thread. */
     PipelineStatus withDifference(PipelineStatus status) {
         Found found = differences.get(status.name());
-        return found == null ? status : found.difference().addTo(status, found.sinceMillis());
+        return found == null ? status : found.difference().addTo(status, found.isFollowed(), found.sinceMillis());
     }
 
     /**

@@ -133,7 +133,7 @@ public final class ProjectLoop implements AutoCloseable {
                 }),
                 text -> notices.say(null, text));
         this.files = new ProjectWatcher(factory.project(), elsewhere, factory.plans(), this::fileRead);
-        this.jobs = new HostedPipelines(factory, supervisors, notices);
+        this.jobs = new HostedPipelines(factory, supervisors, elsewhere, notices);
         this.receivers = new DeclaredReceivers(factory);
         this.rebuilds = new RemoteRebuilds(
                 factory.project().folder(), elsewhere, new LocalLayers(factory), factory.servedTables()::holdOnly);
@@ -180,7 +180,7 @@ public final class ProjectLoop implements AutoCloseable {
         }
         factory.alertWith(alerts, elsewhere::has);
         factory.alignReads(supervisors::get, elsewhere);
-        elsewhere.lead(factory.project().states().root(), text -> notices.say(null, text));
+        elsewhere.lead(factory.project(), factory.plans().runtime(), text -> notices.say(null, text));
         steps.attempt(HAND_OVER, rebuilds::update);
         showElsewhere();
         factory.editable().activate();
@@ -336,6 +336,7 @@ public final class ProjectLoop implements AutoCloseable {
             return;
         }
         enqueue(files.lookAt(paths));
+        jobs.changedByDdl(paths);
         factory.editable().resume();
         applyChanges();
         takeUp(factory.plans().catalog());

@@ -22,6 +22,11 @@ import java.util.stream.Stream;
 public record JobDifference(String reason, boolean makesRowsWrong) {
     public static final String HINT = "'millrace deploy' applies the change.";
 
+    /** @param isFollowed whether the server deploys the job by itself */
+    public static String hint(boolean isFollowed) {
+        return isFollowed ? "The server is deploying the change; if that fails, its log says why." : HINT;
+    }
+
     /** By pipeline. It plans those that are deployed. */
     public static Map<String, JobDifference> of(ProjectPlans plans, Addresses addresses) {
         Map<String, RemotePipelines.Hosted> hosted = plans.hosted();
@@ -89,11 +94,11 @@ public record JobDifference(String reason, boolean makesRowsWrong) {
     }
 
     /** @param sinceMillis when the difference was found */
-    public PipelineStatus addTo(PipelineStatus status, long sinceMillis) {
+    public PipelineStatus addTo(PipelineStatus status, boolean isFollowed, long sinceMillis) {
         PipelineStatus noted =
-                status.withNote((status.note() == null ? "" : status.note() + " ") + reason + " " + HINT);
+                status.withNote((status.note() == null ? "" : status.note() + " ") + reason + " " + hint(isFollowed));
         return makesRowsWrong && status.sourceProblem() == null
-                ? noted.withSourceProblem(new PipelineStatus.Problem(reason, HINT, sinceMillis, null))
+                ? noted.withSourceProblem(new PipelineStatus.Problem(reason, hint(isFollowed), sinceMillis, null))
                 : noted;
     }
 }

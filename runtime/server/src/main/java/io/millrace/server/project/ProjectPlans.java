@@ -20,11 +20,14 @@ import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.StatementKind;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -96,6 +99,19 @@ public final class ProjectPlans implements ProjectPlanner.Placement {
 
     public ProjectCatalog catalog() {
         return planner.catalog();
+    }
+
+    /** By path. */
+    public Map<String, String> texts() {
+        Map<String, String> texts = new TreeMap<>();
+        catalog().files().forEach(file -> texts.put(file.path(), file.source().text()));
+        return texts;
+    }
+
+    /** Differs for other SQL files. */
+    public String digestOfFiles() {
+        return UUID.nameUUIDFromBytes(texts().toString().getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
     private ProjectPlanner plannerOf(ProjectCatalog catalog) {

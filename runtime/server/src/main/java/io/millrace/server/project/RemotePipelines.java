@@ -1,6 +1,7 @@
 package io.millrace.server.project;
 
 import io.millrace.app.pipeline.Addresses;
+import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.engine.align.Timeline;
 import io.millrace.engine.job.JobPlan;
 import io.millrace.engine.job.JobStatus;
@@ -10,7 +11,6 @@ import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -123,8 +123,20 @@ public interface RemotePipelines extends AutoCloseable {
     @Nullable
     PipelineStatus apply(String name, PipelineControl.Action action);
 
-    /** Tells {@code millrace deploy} that this process runs the folder, and where the state of its pipelines is. It ends interrupted commands from now on. */
-    default void lead(Path states, Consumer<String> notices) {}
+    /** Tells {@code millrace deploy} that this process runs the project. It ends interrupted commands from now on, and has jobs {@link #follow}. */
+    default void lead(Project project, PipelineRuntime runtime, Consumer<String> notices) {}
+
+    /**
+     * Records that some jobs, given by their files, are to be deployed again by the leader, and that the others are not.
+     *
+     * @param digest see {@link ProjectPlans#digestOfFiles}; with any other files, nothing is deployed
+     */
+    default void follow(Set<List<String>> jobs, String digest) {}
+
+    /** Whether that is recorded for a job. */
+    default boolean follows(List<String> job, String digest) {
+        return false;
+    }
 
     /** Why an interrupted command cannot be ended; null if there is none. */
     default @Nullable String problem() {

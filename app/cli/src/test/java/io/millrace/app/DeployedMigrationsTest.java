@@ -1,0 +1,86 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testkit.PostgresServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The server deploys a job on a real Flink cluster again when a migration or DDL has changed its SQL, but never a user's edit. */
+@Tag("slow")
+@Tag("extended")
+@Tag("cluster")
+@Tag("programs")
+class DeployedMigrationsTest {
+    private static final String VIEWS = """
+            SET 'execution.checkpointing.interval' = '300 ms';
+            CREATE MATERIALIZED VIEW paid AS SELECT count(*) AS n FROM orders WHERE stage >= 'paid';
+            CREATE MATERIALIZED VIEW revenue AS SELECT sum(price) AS price FROM orders;
+            CREATE MATERIALIZED VIEW doubled AS SELECT price * 2 AS price FROM revenue;
+            """;
+
+    @TempDir
+    private Path state;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aJobFollowsMigrationsAndDdlButWaitsWithAnEdit() throws Exception {
+        try (PostgresServer postgres = PostgresServer.start("wal_level=logical");
+                FlinkProcesses flink = FlinkProcesses.start(state)) {
+            postgres.execute("""
+                    CREATE TYPE stage AS ENUM ('open', 'paid');
+                    CREATE TABLE orders (id int PRIMARY KEY, stage stage, price numeric(4, 1));
+                    INSERT INTO orders VALUES (1, 'paid', 1.5), (2, 'open', 2.0)""");
+            Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\nallow-ddl: true\n");
+            CommandRun.file(folder, "database.sql", """
+                    CREATE SERVER app WITH ('connector' = 'postgres-cdc', 'hostname' = '127.0.0.1', 'port' = '%d',
+                      'database-name' = 'postgres', 'username' = '%s', 'password' = 'any');
+                    IMPORT FOREIGN SCHEMA public FROM SERVER app INTO public;
+                    """.formatted(postgres.port(), PostgresServer.USER));
+            CommandRun.file(folder, "views.sql", VIEWS);
+            try (RunningFolder up = new RunningFolder(folder, started -> started >= 3);
+                    PortScript db = up.port()) {
+                up.awaitRows("doubled", "7.0");
+                db.run("CREATE MATERIALIZED VIEW placed AS SELECT count(*) AS n FROM orders");
+                CommandRun.succeed("deploy", folder.toString(), "--to", flink.place());
+
+                postgres.execute("ALTER TYPE stage ADD VALUE 'shipped'");
+                postgres.execute("ALTER TABLE orders ALTER price TYPE numeric(9, 3);"
+                        + " INSERT INTO orders VALUES (3, 'shipped', 10000.125)");
+                up.awaitRows("paid", "2");
+                up.awaitRows("doubled", "20007.250");
+                awaitFollowed(up);
+
+                db.run("CREATE OR REPLACE MATERIALIZED VIEW placed AS SELECT count(*) AS n FROM orders WHERE id > 1");
+                up.awaitRows("placed", "2");
+                awaitFollowed(up);
+
+                CommandRun.file(folder, "views.sql", VIEWS.replace("* 2", "* 3"));
+                RunningFolder.until("the edit waits", () -> up.text("/api/pipelines/doubled")
+                        .contains("'millrace deploy' applies"));
+                postgres.execute("ALTER TYPE stage ADD VALUE 'returned'");
+                RunningFolder.until("the migration waits with it", () -> up.text("/api/pipelines/paid")
+                        .contains("'millrace deploy' applies"));
+                up.awaitRows("doubled", "20007.250");
+                assertThat(flink.runningJobs()).hasSize(1);
+            }
+        }
+    }
+
+    private void awaitFollowed(RunningFolder up) throws Exception {
+        RunningFolder.until(
+                "the server has ended the deployment",
+                () -> !Files.exists(folder.resolve(".millrace/deploy.json"))
+                        && up.command("plan").contains("No changes"));
+        for (String view : List.of("paid", "revenue", "doubled", "placed")) {
+            RunningFolder.until(view + " runs on the cluster", () -> up.text("/api/pipelines/" + view)
+                    .contains("Runs on the Flink cluster"));
+        }
+    }
+}
