@@ -52,7 +52,11 @@ class ClusterRebuildTest {
             assertThat(project.server().command("plan")).contains("No changes");
 
             project.editFilter(); // which the added view gets as a difference
-            project.deploy(BOOKS, "--parallelism", "3");
+            try (CommandProcess killed = KilledAtStep.start(
+                    other, "versions caught up", 1, project.arguments(BOOKS, "--parallelism", "3"))) {
+                assertThat(killed.await(RunningFolder.LIMIT)).as(killed.err()).isEqualTo(137);
+            }
+            project.awaitDeployed();
             flink.replaceTaskManager();
             project.assertRight();
             assertThat(localState).noneMatch(Files::exists);

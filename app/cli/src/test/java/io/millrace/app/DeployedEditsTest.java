@@ -85,7 +85,7 @@ class DeployedEditsTest {
     }
 
     @Test
-    void theServerEndsAKilledEditAndTwoCommandsLeaveOneJob() throws Exception {
+    void theServerFinishesAKilledEditAndTwoCommandsLeaveOneJob() throws Exception {
         try (FlinkProcesses flink = FlinkProcesses.start(state);
                 MovingProject project = new MovingProject(folder)) {
             String[] deploy = project.arguments(BOOKS, "--to", flink.place());
@@ -97,20 +97,18 @@ class DeployedEditsTest {
             assertThat(flink.runningJobs()).hasSize(1);
             project.expireTransfers();
 
-            project.editTurnover();
-            for (String step : List.of("job stopped", "edit recorded", "state uploaded")) {
+            for (String step : List.of("job stopped", "state uploaded")) {
+                project.editTurnover();
                 try (CommandProcess killed = KilledAtStep.start(other, step, 1, deploy)) {
                     assertThat(killed.await(RunningFolder.LIMIT))
                             .as(killed.err())
                             .isEqualTo(137);
                 }
                 project.raiseFee();
-                project.assertDebits();
+                project.awaitDeployed();
+                project.assertRight();
                 assertThat(flink.runningJobs()).as(step).hasSize(1);
             }
-            project.assertRight();
-            project.deploy(BOOKS);
-            project.assertRight();
             assertThat(project.server().text("/api/pipelines/turnover")).contains("Runs on the Flink cluster");
         }
     }

@@ -2,6 +2,7 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -188,6 +189,16 @@ final class MovingProject implements AutoCloseable {
     void addView() throws Exception {
         addedViews++;
         writeBooks();
+    }
+
+    /** Waits until the server has finished the edit of a command that was killed. */
+    void awaitDeployed() throws Exception {
+        RunningFolder.until("no edit is being deployed", () -> {
+            try (Stream<Path> files = Files.list(folder.resolve(".millrace/deployed"))) {
+                return files.noneMatch(file -> file.toString().endsWith(".follows"))
+                        && !Files.exists(folder.resolve(".millrace/deploy.json"));
+            }
+        });
     }
 
     void raiseFee() throws SQLException {

@@ -29,6 +29,8 @@ class RandomMovesTest {
             "state uploaded",
             "job recorded",
             "job submitted");
+    private static final List<String> KILLS_OF_REBUILD =
+            List.of("job stopped", "move recorded", "job recorded", "job submitted", "versions caught up");
     private static final int STEPS = 6;
 
     @TempDir
@@ -68,8 +70,18 @@ class RandomMovesTest {
         boolean areBooksThere = false;
         for (int step = 0; step < STEPS; step++) {
             List<String> part = PARTS.get(random.nextInt(PARTS.size()));
-            int choice = hasJob ? random.nextInt(8) : 0;
-            history.add(List.of("deploy " + part, "back", "kill", "edit", "restart", "expire", "backup", "killed edit")
+            int choice = hasJob ? random.nextInt(10) : 0;
+            history.add(List.of(
+                            "deploy " + part,
+                            "back",
+                            "kill",
+                            "edit",
+                            "restart",
+                            "expire",
+                            "backup",
+                            "rebuild",
+                            "killed rebuild",
+                            "killed edit")
                     .get(choice));
             switch (choice) {
                 case 0 -> {
@@ -99,12 +111,24 @@ class RandomMovesTest {
                 case 6 ->
                     project.server()
                             .command("backup", other.resolve("backups-" + life).toString());
+                case 7, 8 -> {
+                    project.addView();
+                    if (project.hasAllTransfers()) {
+                        project.editFilter();
+                    }
+                    if (areBooksThere && choice == 7) {
+                        project.deploy(BOOKS);
+                    } else if (areBooksThere) {
+                        killDeploy(project, KILLS_OF_REBUILD.get(random.nextInt(KILLS_OF_REBUILD.size())));
+                        project.awaitDeployed();
+                    }
+                }
                 default -> {
                     project.editTurnover();
                     if (areBooksThere) {
                         killDeploy(project, KILLS.get(random.nextInt(KILLS.size())));
                         project.assertDebits();
-                        project.deploy(BOOKS, "--to", flink.place());
+                        project.awaitDeployed();
                     }
                 }
             }

@@ -56,12 +56,17 @@ public final class RunningFolder implements AutoCloseable {
 
     /** The same in a child JVM, which {@link #close} kills with SIGKILL. */
     static RunningFolder inChildJvm(Path folder, int pipelines, String... options) throws Exception {
-        return new RunningFolder(
-                folder, arguments -> runChild(folder, arguments), started -> started == pipelines, options);
+        return inChildJvm(folder, pipelines, List.of(), options);
     }
 
-    private static void runChild(Path folder, String[] arguments) {
-        try (CommandProcess child = CommandProcess.start(folder, arguments)) {
+    static RunningFolder inChildJvm(Path folder, int pipelines, List<String> jvmOptions, String... options)
+            throws Exception {
+        return new RunningFolder(
+                folder, arguments -> runChild(folder, jvmOptions, arguments), started -> started == pipelines, options);
+    }
+
+    private static void runChild(Path folder, List<String> jvmOptions, String[] arguments) {
+        try (CommandProcess child = CommandProcess.start(folder, Main.class, jvmOptions, arguments)) {
             try {
                 child.process().waitFor();
             } catch (InterruptedException e) {

@@ -393,7 +393,7 @@ final class ClusterPipeline {
     }
 
     /**
-     * Waits until all tasks of the job run, which needs room on the cluster and state that fits.
+     * Waits until all tasks of the job run, which needs room on the cluster and state that fits. Loading the state may take any time.
      *
      * @throws MillraceException if they do not, with the first thing that went wrong
      */
@@ -415,7 +415,9 @@ final class ClusterPipeline {
                 }
             }
             requireNone(exceptions);
-            if (System.nanoTime() > deadline) {
+            if (System.nanoTime() > deadline && cluster.isRestoring(now.jobId())) {
+                deadline = System.nanoTime() + Duration.ofMillis(START_MILLIS).toNanos();
+            } else if (System.nanoTime() > deadline) {
                 throw new MillraceException(
                         ErrorCode.EXHAUSTED,
                         "The cluster has not started all tasks of " + now.name() + " within a minute",

@@ -102,7 +102,8 @@ public final class DeployedPipelines extends RecordedPipelines {
 
     @Override
     public @Nullable String problem() {
-        return problem;
+        JobFollower own = follower;
+        return problem != null || own == null ? problem : own.problem();
     }
 
     private void look() {

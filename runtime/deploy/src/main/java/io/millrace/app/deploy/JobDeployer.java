@@ -105,6 +105,25 @@ public final class JobDeployer {
 
     /** Starts the job, or changes the one that runs. There must be no {@link #obstacle}. */
     public void deploy(URI address, FlinkDeployer.Wishes given) throws Exception {
+        List<Deployment> running = files.started();
+        Deployment edited = !given.isAnew()
+                        && running.size() == 1
+                        && Set.copyOf(running.get(0).files()).equals(files.files())
+                ? running.get(0)
+                : null;
+        if (edited == null || folder.text(edited, Deployments.Mark.FOLLOWS) != null) {
+            apply(address, given);
+            return;
+        }
+        folder.set(edited, Deployments.Mark.FOLLOWS, digestOfFiles()); // the leader continues if this process is killed
+        try {
+            apply(address, given);
+        } finally {
+            folder.set(edited, Deployments.Mark.FOLLOWS, null);
+        }
+    }
+
+    private void apply(URI address, FlinkDeployer.Wishes given) throws Exception {
         FlinkDeployer.Wishes wishes = files.withEarlier(given);
         FlinkCluster.Description there = new FlinkCluster(address).describe();
         Map<String, PlannedScript> scripts = files.plan();

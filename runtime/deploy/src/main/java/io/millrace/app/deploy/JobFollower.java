@@ -8,9 +8,11 @@ import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.server.project.Project;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deploys, in the leader, the jobs that are {@linkplain Deployments.Mark#FOLLOWS marked to follow} a migration or DDL. It accepts no loss,
+ * Deploys, in the leader, the jobs that are {@linkplain Deployments.Mark#FOLLOWS marked to follow} a migration, DDL or the edit of a killed command. It accepts no loss,
  * and leaves a stopped job alone. The mark stays until the job has its new SQL, so another leader continues after a kill.
  */
 final class JobFollower implements AutoCloseable {
@@ -31,15 +33,18 @@ final class JobFollower implements AutoCloseable {
     private final Deployments folder;
     private final Consumer<String> notices;
 
-    /** By job. Of the running thread, or else of the caller of {@link #look}. */
-    private final Map<String, Attempt> attempts = new HashMap<>();
+    /** By job, while it is marked. */
+    private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
 
     private @Nullable Thread thread;
     private boolean isClosed;
 
     /** @param dueNanos when to try again; null to wait for other files */
     private record Attempt(
-            String digest, long failures, @Nullable Long dueNanos) {}
+            String digest,
+            long failures,
+            @Nullable Long dueNanos,
+            @Nullable String problem) {}
 
     JobFollower(Project project, PipelineRuntime runtime, Consumer<String> notices) {
         this.project = project;
@@ -53,7 +58,9 @@ final class JobFollower implements AutoCloseable {
         if (isClosed || (thread != null && thread.isAlive())) {
             return;
         }
-        for (Deployment job : folder.readable()) {
+        List<Deployment> jobs = folder.readable();
+        attempts.keySet().retainAll(jobs.stream().map(Deployment::name).toList());
+        for (Deployment job : jobs) {
             String digest = folder.text(job, Deployments.Mark.FOLLOWS);
             if (digest == null) {
                 attempts.remove(job.name());
@@ -74,7 +81,7 @@ final class JobFollower implements AutoCloseable {
     private void attempt(String job, String digest) {
         try {
             if (deploy(job, digest)) {
-                attempts.put(job, new Attempt(digest, 0, null));
+                attempts.put(job, new Attempt(digest, 0, null, null));
             }
         } catch (Exception e) {
             if (Thread.currentThread().isInterrupted() || e instanceof InterruptedException) {
@@ -86,18 +93,23 @@ final class JobFollower implements AutoCloseable {
             boolean mayPass = !(e instanceof MillraceException known)
                     || Set.of(ErrorCode.UNAVAILABLE, ErrorCode.EXHAUSTED, ErrorCode.IO)
                             .contains(known.code());
-            attempts.put(
-                    job,
-                    new Attempt(
-                            digest,
-                            failures,
-                            mayPass
-                                    ? System.nanoTime()
-                                            + RETRIES.delay(failures).toNanos()
-                                    : null));
-            notices.accept("error: " + job + " cannot follow the change on its cluster"
-                    + (mayPass ? " for now: " : ": ") + Secrets.hide(String.valueOf(e.getMessage())));
+            String problem = job + " cannot follow a change on its cluster" + (mayPass ? " for now: " : ": ")
+                    + Secrets.hide(String.valueOf(e.getMessage()));
+            Long dueNanos =
+                    mayPass ? System.nanoTime() + RETRIES.delay(failures).toNanos() : null;
+            attempts.put(job, new Attempt(digest, failures, dueNanos, problem));
+            notices.accept("error: " + problem);
         }
+    }
+
+    /** Why a marked job has not been deployed; null if no attempt has failed. */
+    @Nullable
+    String problem() {
+        return attempts.values().stream()
+                .map(Attempt::problem)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns false if another command is under way, or has stopped the job. */
@@ -118,6 +130,9 @@ final class JobFollower implements AutoCloseable {
             // With other files, the server is about to decide again.
             if (deployer.digestOfFiles().equals(digest)) {
                 deployer.deploy(job.address(), new FlinkDeployer.Wishes(project.bootstrapServers(), null, null, false));
+                if (digest.equals(folder.text(job, Deployments.Mark.FOLLOWS))) {
+                    folder.set(job, Deployments.Mark.FOLLOWS, null);
+                }
             }
             return true;
         }

@@ -119,9 +119,15 @@ public final class JobOperation implements AutoCloseable {
 
     private void open() throws IOException {
         if (Files.exists(intentFile(marks))) {
-            runs.putAll(Json.lenientReader()
-                    .readValue(intentFile(marks).toFile(), Intent.class)
-                    .runs());
+            Intent recorded = Json.lenientReader().readValue(intentFile(marks).toFile(), Intent.class);
+            if (recorded.version() > VERSION) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        intentFile(marks) + " records a change of a job that a later release has begun",
+                        "Finish it with that release.",
+                        null);
+            }
+            runs.putAll(recorded.runs());
         }
         for (Deployment job : folder.readable()) {
             if (!job.isStopped()) {

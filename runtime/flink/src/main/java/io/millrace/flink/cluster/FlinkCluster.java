@@ -244,6 +244,12 @@ public final class FlinkCluster {
         return new JobReader(client, jobId).read();
     }
 
+    /** Whether some task of a job has its slot, and is loading its state. */
+    public boolean isRestoring(String jobId) {
+        return client.get("/jobs/" + jobId).path("vertices").findValues("INITIALIZING").stream()
+                .anyMatch(tasks -> tasks.asInt() > 0);
+    }
+
     /** The newest checkpoint that is still there, from which a job can go on that has failed; null if there is none. */
     public @Nullable String newestCheckpoint(String jobId) {
         JsonNode latest = client.get("/jobs/" + jobId + "/checkpoints").path("latest");

@@ -11,32 +11,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which jobs the server deploys by itself: those that differ from the files only because of migrations and DDL. Once a user's edit waits
+ * Decides which jobs the server deploys by itself: those that differ from the files only because of migrations and DDL, or of an edit that
+ * {@code millrace deploy} has begun. Once a user's edit waits
  * too, all changes of that job wait for {@code millrace deploy}. A job is identified by its files.
  */
 final class FollowedChanges {
     private Map<String, String> texts = Map.of();
     private Map<List<String>, Job> jobs = Map.of();
-    private Set<List<String>> followed = Set.of();
 
     /**
      * @param running stands for the SQL that the job runs
      * @param wanted the same for what the files give its pipelines
+     * @param wasFollowed whether it is recorded to follow the files of the last update
+     * @param isFollowed the same for the present files
      */
-    record Job(boolean differs, Object running, Object wanted) {}
+    record Job(boolean differs, Object running, Object wanted, boolean wasFollowed, boolean isFollowed) {}
 
     /**
      * Returns the jobs to deploy.
      *
      * @param newTexts by path, of all files
      * @param isAutomatic whether the last change of a file came from a migration or from DDL
-     * @param isRecorded whether an earlier process has decided to deploy a job with exactly these files
      */
     Set<List<String>> update(
-            Map<String, String> newTexts,
-            Map<List<String>, Job> newJobs,
-            Predicate<String> isAutomatic,
-            Predicate<List<String>> isRecorded) {
+            Map<String, String> newTexts, Map<List<String>, Job> newJobs, Predicate<String> isAutomatic) {
         Set<String> changed = Stream.concat(texts.keySet().stream(), newTexts.keySet().stream())
                 .filter(path -> !Objects.equals(texts.get(path), newTexts.get(path)))
                 .collect(Collectors.toSet());
@@ -44,13 +42,13 @@ final class FollowedChanges {
         newJobs.forEach((files, job) -> {
             Job before = jobs.get(files);
             boolean follows;
-            if (before == null) {
-                follows = isRecorded.test(files);
+            if (before == null || job.isFollowed()) {
+                follows = job.isFollowed();
             } else if (job.wanted().equals(before.wanted())
                     || (changed.isEmpty() && !job.running().equals(before.running()))) {
-                follows = followed.contains(files);
+                follows = job.wasFollowed();
             } else {
-                follows = (!before.differs() || followed.contains(files))
+                follows = (!before.differs() || job.wasFollowed())
                         && !changed.isEmpty()
                         && changed.stream().allMatch(isAutomatic);
             }
@@ -60,7 +58,6 @@ final class FollowedChanges {
         });
         texts = newTexts;
         jobs = new HashMap<>(newJobs);
-        followed = next;
         return next;
     }
 }

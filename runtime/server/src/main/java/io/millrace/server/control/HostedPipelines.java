@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The server's side of the jobs that run the native engine: it hands pipelines over to them. For the thread that follows the files. */
@@ -43,6 +42,7 @@ final class HostedPipelines implements RemotePipelines.Server {
 
     private volatile Map<String, Found> differences = Map.of();
     private @Nullable ProjectCatalog compared;
+    private String comparedDigest = "";
     private int attempts;
 
     private record Found(JobDifference difference, boolean isFollowed, long sinceMillis) {}
@@ -94,23 +94,21 @@ final class HostedPipelines implements RemotePipelines.Server {
     /** Records and returns the files of the jobs that the leader is to deploy. */
     private Set<List<String>> follow(Set<String> differing) {
         ProjectPlans plans = factory.plans();
+        boolean hasJobs = !plans.hosted().isEmpty();
+        Map<String, String> texts = hasJobs ? plans.texts() : Map.of();
+        String digest = hasJobs ? plans.digestOfFiles() : "";
         Map<List<String>, FollowedChanges.Job> jobs = new HashMap<>();
         for (RemotePipelines.Hosted each : plans.hosted().values()) {
-            jobs.computeIfAbsent(each.files(), files -> describe(pipelinesOf(files), differing));
+            jobs.computeIfAbsent(each.files(), files -> describe(files, differing, digest));
         }
-        Map<String, String> texts = jobs.isEmpty() ? Map.of() : plans.texts();
-        String digest = jobs.isEmpty() ? "" : plans.digestOfFiles();
-        Set<String> schemas = jobs.isEmpty()
-                ? Set.of()
-                : ForeignServer.of(plans.catalog()).stream()
-                        .map(ForeignServer::file)
-                        .collect(Collectors.toSet());
         Set<List<String>> following = followed.update(
                 texts,
                 jobs,
-                path -> schemas.contains(path) || texts.getOrDefault(path, "").equals(writtenByDdl.get(path)),
-                files -> elsewhere.follows(files, digest));
+                path -> texts.getOrDefault(path, "").equals(writtenByDdl.get(path))
+                        || ForeignServer.of(plans.catalog()).stream()
+                                .anyMatch(server -> server.file().equals(path)));
         elsewhere.follow(following, digest);
+        comparedDigest = digest;
         writtenByDdl.clear();
         return following;
     }
@@ -131,7 +129,8 @@ final class HostedPipelines implements RemotePipelines.Server {
         return names;
     }
 
-    private FollowedChanges.Job describe(Set<String> pipelines, Set<String> differing) {
+    private FollowedChanges.Job describe(List<String> files, Set<String> differing, String digest) {
+        Set<String> pipelines = pipelinesOf(files);
         Map<String, String> running = new HashMap<>();
         Map<String, String> wanted = new HashMap<>();
         for (String name : pipelines) {
@@ -147,7 +146,8 @@ final class HostedPipelines implements RemotePipelines.Server {
         // A pipeline that is applying an edit here has yet to join its job.
         boolean differs =
                 !Collections.disjoint(pipelines, differing) || !running.keySet().equals(pipelines);
-        return new FollowedChanges.Job(differs, running, wanted);
+        return new FollowedChanges.Job(
+                differs, running, wanted, elsewhere.follows(files, comparedDigest), elsewhere.follows(files, digest));
     }
 
     /** From any thread. */

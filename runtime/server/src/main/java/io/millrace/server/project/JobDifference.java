@@ -24,7 +24,7 @@ public record JobDifference(String reason, boolean makesRowsWrong) {
 
     /** @param isFollowed whether the server deploys the job by itself */
     public static String hint(boolean isFollowed) {
-        return isFollowed ? "The server is deploying the change; if that fails, its log says why." : HINT;
+        return isFollowed ? "The change is being deployed." : HINT;
     }
 
     /** By pipeline. It plans those that are deployed. */

@@ -14,16 +14,15 @@ class FollowedChangesTest {
     private final FollowedChanges changes = new FollowedChanges();
     private final Map<String, String> texts = new HashMap<>(Map.of(SCHEMA, "1", "views", "1", "other", "1"));
     private String running = "1 1";
-    private boolean isRecorded;
+    private boolean wasFollowed;
+    private boolean isFollowed;
 
     private boolean follows() {
         String wanted = texts.get(SCHEMA) + " " + texts.get("views");
-        return changes.update(
-                        Map.copyOf(texts),
-                        Map.of(JOB, new FollowedChanges.Job(!running.equals(wanted), running, wanted)),
-                        SCHEMA::equals,
-                        job -> isRecorded)
+        var job = new FollowedChanges.Job(!running.equals(wanted), running, wanted, wasFollowed, isFollowed);
+        wasFollowed = changes.update(Map.copyOf(texts), Map.of(JOB, job), SCHEMA::equals)
                 .contains(JOB);
+        return wasFollowed;
     }
 
     private boolean followsAfter(String... changedFiles) {
@@ -58,11 +57,9 @@ class FollowedChangesTest {
     }
 
     @Test
-    void aNewLeaderFollowsOnlyWhatWasRecorded() {
-        assertThat(followsAfter(SCHEMA)).isFalse();
-
-        FollowedChangesTest restarted = new FollowedChangesTest();
-        restarted.isRecorded = true;
-        assertThat(restarted.followsAfter(SCHEMA)).isTrue();
+    void anEditIsFollowedOnceACommandHasRecordedIt() {
+        assertThat(followsAfter("views")).isFalse();
+        isFollowed = true;
+        assertThat(follows()).isTrue();
     }
 }
