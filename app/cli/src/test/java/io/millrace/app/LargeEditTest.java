@@ -42,7 +42,7 @@ class LargeEditTest {
               'scan.startup.mode' = 'earliest-offset', 'format' = 'json');
             """;
     private static final String VIEW = """
-            CREATE MATERIALIZED VIEW %s AS SELECT MOD(id, 1) AS one, COUNT(*) AS ids, SUM(CAST(CHAR_LENGTH(pad) AS BIGINT)) AS padding
+            CREATE MATERIALIZED VIEW %s AS SELECT MOD(id, 1) AS part, COUNT(*) AS ids, SUM(CAST(CHAR_LENGTH(pad) AS BIGINT)) AS padding
             FROM (SELECT id, MAX(REPEAT(SHA512(CAST(id AS STRING)), 16)) AS pad FROM ids WHERE id >= %d GROUP BY id) GROUP BY MOD(id, 1);
             """;
 
@@ -97,8 +97,8 @@ class LargeEditTest {
     private void write(int version) throws Exception {
         StringBuilder sql = new StringBuilder(SOURCE + VIEW.formatted("kept", 0) + VIEW.formatted("edited", version));
         for (int added = 1; added <= version; added++) {
-            sql.append("CREATE MATERIALIZED VIEW added_%d AS SELECT k.one, k.ids - e.ids AS ids".formatted(added))
-                    .append(" FROM kept k JOIN edited e ON e.one = k.one;\n");
+            sql.append("CREATE MATERIALIZED VIEW added_%d AS SELECT k.part, k.ids - e.ids AS ids".formatted(added))
+                    .append(" FROM kept k JOIN edited e ON e.part = k.part;\n");
         }
         CommandRun.file(folder, "totals.sql", sql.toString());
     }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class ClusterEditor {
     private final PipelineRuntime runtime;
     private final Consumer<String> notices;
     private final Records records;
+    private final BooleanSupplier isWanted;
 
     /** Writes the jar of a job, and returns its record. */
     @FunctionalInterface
@@ -46,8 +48,15 @@ final class ClusterEditor {
         Deployment of(JobSpec spec) throws IOException;
     }
 
+    /** @param isWanted asked while candidates catch up; they are dropped if it says no */
     ClusterEditor(
-            JobFiles files, JobHandover handover, PipelineRuntime runtime, Consumer<String> notices, Records records) {
+            JobFiles files,
+            JobHandover handover,
+            PipelineRuntime runtime,
+            Consumer<String> notices,
+            Records records,
+            BooleanSupplier isWanted) {
+        this.isWanted = isWanted;
         this.files = files;
         this.handover = handover;
         this.folder = files.folder();
@@ -154,7 +163,16 @@ final class ClusterEditor {
                     .orElse(false)) {
                 MillraceException failure = failures.persistent();
                 if (failure != null) {
-                    throw giveUp(job, failure);
+                    dropCandidates(job);
+                    throw new MillraceException(
+                            failure.code(),
+                            "The job fails with the new versions, and continues without them: " + failure.getMessage(),
+                            failure.hint(),
+                            failure);
+                } else if (!isWanted.getAsBoolean()) {
+                    dropCandidates(job);
+                    throw new MillraceException(
+                            ErrorCode.USAGE, "its files were edited again, so the rebuild has ended");
                 } else if (files.lacksServer(job.now())) {
                     throw new MillraceException(
                             ErrorCode.UNAVAILABLE,
@@ -167,13 +185,8 @@ final class ClusterEditor {
         }
     }
 
-    private MillraceException giveUp(ClusterPipeline job, MillraceException cause) throws Exception {
+    private void dropCandidates(ClusterPipeline job) throws Exception {
         var unused = addCandidates(job, files.spec(folder.spec(job.now()).scripts(), Map.of()));
-        return new MillraceException(
-                cause.code(),
-                "The job fails with the new versions, and continues without them: " + cause.getMessage(),
-                cause.hint(),
-                cause);
     }
 
     /** The step from the job with the candidates to the one in which they have taken over. */

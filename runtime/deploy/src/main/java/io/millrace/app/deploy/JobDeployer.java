@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -88,11 +89,6 @@ public final class JobDeployer {
         return !files.jobs().isEmpty() && files.jobs().get(0).operator() != null;
     }
 
-    /** Of the files that it would deploy. */
-    String digestOfFiles() {
-        return files.pipelines().digestOfFiles();
-    }
-
     /** Deploys the same files through that operator. */
     public OperatorDeployer operator() {
         return operator;
@@ -111,25 +107,45 @@ public final class JobDeployer {
                         && Set.copyOf(running.get(0).files()).equals(files.files())
                 ? running.get(0)
                 : null;
-        if (edited == null || folder.text(edited, Deployments.Mark.FOLLOWS) != null) {
-            apply(address, given);
-            return;
+        if (edited != null) {
+            folder.set(
+                    edited,
+                    Deployments.Mark.FOLLOWS,
+                    files.pipelines().digestOfFiles()); // the leader continues if this process ends
         }
-        folder.set(edited, Deployments.Mark.FOLLOWS, digestOfFiles()); // the leader continues if this process is killed
+        boolean isInterrupted = false;
         try {
-            apply(address, given);
+            apply(address, given, () -> true);
+        } catch (InterruptedException e) {
+            isInterrupted = true;
+            throw e;
         } finally {
-            folder.set(edited, Deployments.Mark.FOLLOWS, null);
+            if (edited != null && !isInterrupted) {
+                folder.set(edited, Deployments.Mark.FOLLOWS, null);
+            }
         }
     }
 
-    private void apply(URI address, FlinkDeployer.Wishes given) throws Exception {
+    /** The same for the leader, if the files are still those for which the job was marked. With other files, the server decides again. */
+    void follow(Deployment job, String digest, String broker) throws Exception {
+        if (files.pipelines().digestOfFiles().equals(digest)) {
+            apply(
+                    job.address(),
+                    new FlinkDeployer.Wishes(broker, null, null, false),
+                    () -> folder.text(job, Deployments.Mark.FOLLOWS) != null);
+            if (digest.equals(folder.text(job, Deployments.Mark.FOLLOWS))) {
+                folder.set(job, Deployments.Mark.FOLLOWS, null);
+            }
+        }
+    }
+
+    private void apply(URI address, FlinkDeployer.Wishes given, BooleanSupplier isWanted) throws Exception {
         FlinkDeployer.Wishes wishes = files.withEarlier(given);
         FlinkCluster.Description there = new FlinkCluster(address).describe();
         Map<String, PlannedScript> scripts = files.plan();
         check(address, there, wishes, scripts);
         files.createLog();
-        if (!wishes.isAnew() && editsOnCluster(scripts, address, there, wishes)) {
+        if (!wishes.isAnew() && editsOnCluster(scripts, address, there, wishes, isWanted)) {
             files.refresh();
             Deployment edited = files.started().get(0);
             if (files.areAllIn(edited, scripts) && !files.isEdited(scripts)) {
@@ -162,7 +178,8 @@ public final class JobDeployer {
             Map<String, PlannedScript> scripts,
             URI address,
             FlinkCluster.Description there,
-            FlinkDeployer.Wishes wishes)
+            FlinkDeployer.Wishes wishes,
+            BooleanSupplier isWanted)
             throws Exception {
         List<Deployment> running = files.started();
         return running.size() == 1
@@ -173,7 +190,8 @@ public final class JobDeployer {
                                 handover,
                                 runtime,
                                 notices,
-                                spec -> files.record(spec, address, there.libraries(), wishes))
+                                spec -> files.record(spec, address, there.libraries(), wishes),
+                                isWanted)
                         .apply(running.get(0), scripts);
     }
 

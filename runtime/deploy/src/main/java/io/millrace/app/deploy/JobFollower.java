@@ -126,14 +126,8 @@ final class JobFollower implements AutoCloseable {
                     project.variables(),
                     project.runFolders(),
                     project.states().addresses());
-            JobDeployer deployer = new JobDeployer(operation, target, runtime, notices, harm -> false);
-            // With other files, the server is about to decide again.
-            if (deployer.digestOfFiles().equals(digest)) {
-                deployer.deploy(job.address(), new FlinkDeployer.Wishes(project.bootstrapServers(), null, null, false));
-                if (digest.equals(folder.text(job, Deployments.Mark.FOLLOWS))) {
-                    folder.set(job, Deployments.Mark.FOLLOWS, null);
-                }
-            }
+            new JobDeployer(operation, target, runtime, notices, harm -> false)
+                    .follow(job, digest, project.bootstrapServers());
             return true;
         }
     }

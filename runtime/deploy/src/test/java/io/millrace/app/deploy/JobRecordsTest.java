@@ -2,11 +2,14 @@ package io.millrace.app.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.base.Json;
 import io.millrace.dataflow.LogEnds;
+import io.millrace.engine.job.CarriedInput;
 import io.millrace.engine.job.InputCut;
 import io.millrace.engine.job.JobStatus;
+import io.millrace.engine.recovery.Frontier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -75,6 +78,25 @@ class JobRecordsTest {
                         .readValue("{\"version\": 1, \"runs\": {\"r\": \"1\"}}", JobOperation.Intent.class)
                         .runs())
                 .isEqualTo(Map.of("r", "1"));
+    }
+
+    @Test
+    void readsAJobThatTakesOverFromACandidate() throws IOException {
+        JobStart start = Json.mapper().readValue("""
+                {"run": "r", "importCount": 0, "pipelines": {"debits": {"lineage": "l", "position": {"epoch": 1, "clockMillis": 5, "randomKey": "00"},
+                 "skips": [], "carried": {"folder": "f", "index": 2, "laneOffset": 3, "changes": {"wasCandidate": true, "predecessor": 0, "newLinks": [1],
+                   "backlogs": {"4": {"positions": {"t-0": 7}, "lastEvents": {}, "notes": ""}}}}}}}""", JobStart.class);
+        JobSpec spec = JobSpec.parse("""
+                {"name": "books", "broker": "b:1", "login": {}, "timeZone": "UTC", "pipelines": [], "candidates": [{"name": "debits",
+                 "script": {"planJson": "{}", "configuration": {}, "tables": [], "inserts": [], "jars": [], "functions": {}, "files": [], "sql": ""},
+                 "tables": {"read": {}, "written": {}, "folded": [], "gated": [], "keyed": ["out"]}}]}""");
+
+        assertThat(start.of("debits").carried())
+                .extracting(JobStart.Carried::changes)
+                .isEqualTo(new CarriedInput.Changes(
+                        true, 0, Set.of(1), Map.of(4, new Frontier(Map.of("t-0", 7L), Map.of(), ""))));
+        assertThat(spec.allNames()).containsExactly("debits@next");
+        assertThat(spec.candidates().get(0).tables().keyed()).containsExactly("out");
     }
 
     @Test
