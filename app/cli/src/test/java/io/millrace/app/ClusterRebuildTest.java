@@ -80,6 +80,14 @@ class ClusterRebuildTest {
             project.deploy(EXPORT, "--to", flink.place(), "--parallelism", "2");
             awaitExport(postgres, project, 0);
 
+            Path file = folder.resolve("export.sql");
+            Files.writeString(
+                    file,
+                    "SET 'millrace.on-error' = 'fail';\n"
+                            + Files.readString(file).replace("COUNT(*)", "SUM(100 / cents)"));
+            assertThat(project.tryDeploy(EXPORT).exitCode()).isNotZero();
+            awaitExport(postgres, project, 0);
+
             export(postgres, 1);
             assertThat(project.deploy(EXPORT)).contains("It has applied the edit there");
             awaitExport(postgres, project, 1);

@@ -136,7 +136,7 @@ class DeployedEditsTest {
                         "DROP MATERIALIZED VIEW total",
                         "ALTER MATERIALIZED VIEW total RENAME TO whole",
                         "ALTER TABLE rates ALTER rate TYPE bigint USING rate + 1")) {
-                    assertThat(db.run(ddl)).as(ddl).startsWith("0A000").contains("cluster");
+                    assertThat(db.run(ddl)).as(ddl).startsWith("0A000").contains("no pipeline left");
                 }
 
                 up.command("backup", backups.toString());

@@ -6,6 +6,7 @@ import io.millrace.testkit.PostgresServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,11 +56,11 @@ class DeployedMigrationsTest {
                         + " INSERT INTO orders VALUES (3, 'shipped', 10000.125)");
                 up.awaitRows("paid", "2");
                 up.awaitRows("doubled", "20007.250");
-                awaitFollowed(up);
+                awaitFollowed(up, "paid", "revenue", "doubled", "placed");
 
                 db.run("CREATE OR REPLACE MATERIALIZED VIEW placed AS SELECT count(*) AS n FROM orders WHERE id > 1");
                 up.awaitRows("placed", "2");
-                awaitFollowed(up);
+                awaitFollowed(up, "paid", "revenue", "doubled", "placed");
 
                 CommandRun.file(folder, "views.sql", VIEWS.replace("* 2", "* 3"));
                 RunningFolder.until("the edit waits", () -> up.text("/api/pipelines/doubled")
@@ -73,12 +74,53 @@ class DeployedMigrationsTest {
         }
     }
 
-    private void awaitFollowed(RunningFolder up) throws Exception {
+    @Test
+    void ddlRenamesRewritesAndDropsTheTablesOfAJobAfterTheirInputHasExpired() throws Exception {
+        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\nallow-ddl: true\n");
+        CommandRun.file(folder, "sales.sql", """
+                SET 'execution.checkpointing.interval' = '300 ms';
+                CREATE TABLE sales (cents int) WITH (connector = 'kafka', topic = 'sales', properties.bootstrap.servers = '${BROKER}',
+                  scan.startup.mode = 'earliest-offset', format = 'json');
+                CREATE MATERIALIZED VIEW sold AS SELECT count(*) AS n FROM sales;""");
+        try (FlinkProcesses flink = FlinkProcesses.start(state);
+                RunningFolder up = new RunningFolder(folder, 1);
+                PortScript db = up.port()) {
+            db.run("CREATE TABLE rates (id int PRIMARY KEY, rate int)");
+            db.run("INSERT INTO rates VALUES (1, 2)");
+            db.run("CREATE MATERIALIZED VIEW total AS SELECT sum(cents) AS cents FROM sales");
+            db.run("CREATE MATERIALIZED VIEW charged AS SELECT id, cents * rate AS cents FROM total, rates");
+            up.post("/api/topics/sales", List.of(Map.of("cents", 100)));
+            up.awaitRows("charged", "1 200");
+            CommandRun.succeed("deploy", folder.toString(), "--to", flink.place());
+            up.expire("sales");
+
+            assertThat(db.run("ALTER MATERIALIZED VIEW total RENAME TO whole")).doesNotContain("cluster");
+            awaitFollowed(up, "sold", "whole", "charged");
+            up.post("/api/topics/sales", List.of(Map.of("cents", 10)));
+            up.awaitRows("charged", "1 220");
+
+            assertThat(db.run("ALTER TABLE rates ALTER rate TYPE bigint USING rate + 1"))
+                    .doesNotContain("cluster");
+            awaitFollowed(up, "sold", "whole", "charged");
+            up.awaitRows("charged", "1 330");
+
+            assertThat(db.run("DROP MATERIALIZED VIEW charged")).doesNotContain("cluster");
+            up.post("/api/topics/sales", List.of(Map.of("cents", 1)));
+            up.awaitRows("whole", "111");
+            up.awaitRows("sold", "3");
+            awaitFollowed(up, "sold", "whole");
+            assertThat(up.text("/api/pipelines")).doesNotContain("charged");
+            assertThat(flink.runningJobs()).hasSize(1);
+        }
+    }
+
+    private void awaitFollowed(RunningFolder up, String... views) throws Exception {
         RunningFolder.until(
                 "the server has ended the deployment",
                 () -> !Files.exists(folder.resolve(".millrace/deploy.json"))
+                        && !Files.exists(folder.resolve(".millrace/deployed/" + folder.getFileName() + ".follows"))
                         && up.command("plan").contains("No changes"));
-        for (String view : List.of("paid", "revenue", "doubled", "placed")) {
+        for (String view : views) {
             RunningFolder.until(view + " runs on the cluster", () -> up.text("/api/pipelines/" + view)
                     .contains("Runs on the Flink cluster"));
         }

@@ -2,6 +2,8 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.TopicSpec;
@@ -43,8 +45,8 @@ class LargeEditTest {
             """;
     private static final String VIEW = """
             CREATE MATERIALIZED VIEW %s AS SELECT MOD(id, 1) AS part, COUNT(*) AS ids, SUM(CAST(CHAR_LENGTH(pad) AS BIGINT)) AS padding
-            FROM (SELECT id, MAX(REPEAT(SHA512(CAST(id AS STRING)), 16)) AS pad FROM ids WHERE id >= %d GROUP BY id) GROUP BY MOD(id, 1);
-            """;
+            FROM (SELECT id, MAX(PAD) AS pad FROM ids WHERE id >= %d GROUP BY id) GROUP BY MOD(id, 1);
+            """.replace("PAD", incompressibleText());
 
     @TempDir
     private Path state;
@@ -74,13 +76,7 @@ class LargeEditTest {
                 send(producer, 10, KEYS);
                 up.awaitRows("kept", row(KEYS));
                 up.awaitRows("edited", row(KEYS - 1));
-                long stateBytes = 2L * KEYS * PAD_LENGTH;
-                RunningFolder.until(
-                        "a checkpoint has the state",
-                        () -> flink.askJob("/checkpoints")
-                                        .at("/latest/completed/state_size")
-                                        .asLong()
-                                > stateBytes);
+                long stateBytes = flink.askJob("/checkpoints").at("/latest/completed/state_size").asLong();
                 long withState = edit(up, 2, KEYS);
 
                 System.out.printf(
@@ -89,9 +85,17 @@ class LargeEditTest {
                         stateBytes / 1e6,
                         withState / 1e6,
                         withoutState / 1e6);
+                assertThat(stateBytes).isGreaterThan((long) KEYS * PAD_LENGTH);
                 assertThat(withState - withoutState).isLessThan(stateBytes / 20);
             }
         }
+    }
+
+    private static String incompressibleText() {
+        return IntStream.range(0, 4)
+                .mapToObj(salt -> "SHA512(CAST(id * 4 + " + salt + " AS STRING))")
+                .map(hash -> "%1$s || UPPER(%1$s) || REVERSE(%1$s) || REVERSE(UPPER(%1$s))".formatted(hash))
+                .collect(Collectors.joining(" || "));
     }
 
     private void write(int version) throws Exception {

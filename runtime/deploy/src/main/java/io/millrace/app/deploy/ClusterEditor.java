@@ -85,7 +85,7 @@ final class ClusterEditor {
         ClusterEdit edit = ClusterEdit.of(
                 tables(before.scripts()),
                 tables(wanted),
-                name -> inFiles.contains(name)
+                name -> inFiles.contains(name) && !running.local().contains(name)
                         ? ways.of(name, requireNonNull(wanted.get(name)))
                         : ClusterEdit.Way.IN_SERVER);
         if (edit.isEmpty()) {
@@ -149,8 +149,7 @@ final class ClusterEditor {
 
     /** Files that are to join the job do so later, with their state. */
     private Deployment recordAfter(ClusterPipeline job, JobSpec next) throws IOException {
-        return records.of(next)
-                .editing(job.now().files(), requireNonNull(job.now().engine()).local());
+        return records.of(next).editing(job.now().files(), job.now().local());
     }
 
     private void awaitCandidates(ClusterPipeline job) throws Exception {

@@ -212,6 +212,11 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     @Override
+    public Runnable recall(Set<String> pipelines, Map<String, Map<String, String>> successors) {
+        return Objects.requireNonNull(follower, "only the leader runs DDL").recall(pipelines, successors);
+    }
+
+    @Override
     public boolean follows(List<String> files, String digest) {
         return folder.readable().stream()
                 .anyMatch(

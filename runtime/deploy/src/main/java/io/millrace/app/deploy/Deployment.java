@@ -259,6 +259,11 @@ record Deployment(
         return engine == null ? List.of(name) : engine.pipelines();
     }
 
+    /** See {@link Engine}. */
+    List<String> local() {
+        return engine == null ? List.of() : engine.local();
+    }
+
     /** Of a job that runs the native engine, and has been started. */
     JobStart start() {
         return Objects.requireNonNull(Objects.requireNonNull(engine).start());

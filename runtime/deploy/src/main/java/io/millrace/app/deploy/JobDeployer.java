@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,6 +138,61 @@ public final class JobDeployer {
                 folder.set(job, Deployments.Mark.FOLLOWS, null);
             }
         }
+    }
+
+    /**
+     * Gives some pipelines of a job, and their readers, to {@code millrace up}, and marks the job so that they return.
+     *
+     * @param joining the pipelines that are to return in their place, each with its file
+     */
+    void recall(Deployment running, Set<String> leaving, Map<String, String> joining, String broker)
+            throws IOException, InterruptedException {
+        JobSpec spec = folder.spec(running);
+        Map<String, PlannedScript> scripts = files.plan();
+        Set<String> staying = JobEdit.staying(
+                spec.pipelines(),
+                spec.scripts(),
+                files.pipelines()::tables,
+                (old, same) -> !leaving.contains(old.name()));
+        String obstacle = obstacleToRecall(running, scripts, staying);
+        if (obstacle != null) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "the statement affects " + name + ", which runs on a cluster and " + obstacle,
+                    "Run 'millrace deploy --to here' for that job, repeat the statement, and deploy again.",
+                    null);
+        }
+        ClusterPipeline job = new ClusterPipeline(folder, running);
+        List<String> libraries = new FlinkCluster(running.address()).describe().libraries();
+        FlinkDeployer.Wishes wishes = files.withEarlier(new FlinkDeployer.Wishes(broker, null, null, false));
+        folder.set(running, Deployments.Mark.FOLLOWS, files.pipelines().digestOfFiles());
+        Map<String, JobStart.Origin> carried = handover.fetchState(job, staying, Set.of());
+        Deployment rest =
+                shrink(job.now(), carried, scripts, some -> files.record(some, running.address(), libraries, wishes));
+        folder.save(rest.editing(
+                Stream.concat(rest.files().stream(), joining.values().stream())
+                        .distinct()
+                        .toList(),
+                Stream.concat(rest.local().stream(), joining.keySet().stream())
+                        .distinct()
+                        .toList()));
+        folder.set(rest, Deployments.Mark.FOLLOWS, files.pipelines().digestOfFiles());
+    }
+
+    private @Nullable String obstacleToRecall(Deployment job, Map<String, PlannedScript> scripts, Set<String> staying) {
+        if (!job.isOnSessionCluster() || !JobEdit.canCarry(job, 1)) {
+            return "cannot be divided";
+        } else if (job.isStopped()
+                || !new ClusterPipeline(folder, job).hasDelivered()
+                || new ClusterPipeline(folder, job).hasEnded()) {
+            return "is not running";
+        } else if (files.isEdited(scripts)
+                || scripts.keySet().stream()
+                        .anyMatch(each ->
+                                !job.pipelines().contains(each) && !job.local().contains(each))) {
+            return "has an edit that waits for 'millrace deploy'";
+        }
+        return staying.isEmpty() ? "would have no pipeline left there" : null;
     }
 
     private void apply(URI address, FlinkDeployer.Wishes given, BooleanSupplier isWanted) throws Exception {

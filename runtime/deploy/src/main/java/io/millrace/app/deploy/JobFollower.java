@@ -7,7 +7,10 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.server.project.Project;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -119,16 +122,46 @@ final class JobFollower implements AutoCloseable {
             if (operation == null || job == null || job.isStopped()) {
                 return false;
             }
-            JobDeployer.Target target = new JobDeployer.Target(
-                    project.folder(),
-                    name,
-                    Set.copyOf(job.files()),
-                    project.variables(),
-                    project.runFolders(),
-                    project.states().addresses());
-            new JobDeployer(operation, target, runtime, notices, harm -> false)
-                    .follow(job, digest, project.bootstrapServers());
+            deployer(operation, job).follow(job, digest, project.bootstrapServers());
             return true;
+        }
+    }
+
+    private JobDeployer deployer(JobOperation operation, Deployment job) {
+        JobDeployer.Target target = new JobDeployer.Target(
+                project.folder(),
+                job.name(),
+                Set.copyOf(job.files()),
+                project.variables(),
+                project.runFolders(),
+                project.states().addresses());
+        return new JobDeployer(operation, target, runtime, notices, harm -> false);
+    }
+
+    /** See {@link io.millrace.server.project.RemotePipelines#recall}. It holds the lock on the jobs until the result has run. */
+    Runnable recall(Set<String> pipelines, Map<String, Map<String, String>> successors) {
+        try {
+            JobOperation operation = JobOperation.begin(project.folder(), notices);
+            try {
+                for (Deployment job : folder.all()) {
+                    if (!Collections.disjoint(job.pipelines(), pipelines)) {
+                        Map<String, String> joining = new HashMap<>();
+                        job.pipelines().forEach(name -> joining.putAll(successors.getOrDefault(name, Map.of())));
+                        deployer(operation, job).recall(job, pipelines, joining, project.bootstrapServers());
+                    }
+                }
+                return operation::close;
+            } catch (IOException | InterruptedException | RuntimeException e) {
+                try (operation) {
+                    throw e;
+                }
+            }
+        } catch (IOException e) {
+            throw new MillraceException(
+                    ErrorCode.IO, "the state of a job cannot be fetched: " + e.getMessage(), null, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new MillraceException(ErrorCode.UNAVAILABLE, "interrupted while a job returned state", null, e);
         }
     }
 

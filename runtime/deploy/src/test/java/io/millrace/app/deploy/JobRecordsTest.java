@@ -85,7 +85,7 @@ class JobRecordsTest {
         JobStart start = Json.mapper().readValue("""
                 {"run": "r", "importCount": 0, "pipelines": {"debits": {"lineage": "l", "position": {"epoch": 1, "clockMillis": 5, "randomKey": "00"},
                  "skips": [], "carried": {"folder": "f", "index": 2, "laneOffset": 3, "changes": {"wasCandidate": true, "predecessor": 0, "newLinks": [1],
-                   "backlogs": {"4": {"positions": {"t-0": 7}, "lastEvents": {}, "notes": ""}}}}}}}""", JobStart.class);
+                   "backlogs": {"4": {"positions": {"t-0": 7}, "lastEvents": {}, "notes": "", "watermark": -9223372036854775808}}}}}}}""", JobStart.class);
         JobSpec spec = JobSpec.parse("""
                 {"name": "books", "broker": "b:1", "login": {}, "timeZone": "UTC", "pipelines": [], "candidates": [{"name": "debits",
                  "script": {"planJson": "{}", "configuration": {}, "tables": [], "inserts": [], "jars": [], "functions": {}, "files": [], "sql": ""},

@@ -310,7 +310,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                 new DdlRunner(
                         factory,
                         control,
-                        new DdlPipelines(factory, control.revisions(), supervisors::get, this),
+                        new DdlPipelines(factory, control.revisions(), supervisors::get, this, elsewhere),
                         new ClientConnections(project.variables().getOrDefault("BROKER", ""), ddlServers)),
                 new ProjectChanges(
                         factory,

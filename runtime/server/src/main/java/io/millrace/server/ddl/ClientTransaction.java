@@ -162,7 +162,9 @@ final class ClientTransaction implements DdlTransaction {
         var unused = runner.exclusively(checkCanceled, () -> {
             Draft committed = draft;
             ProjectCatalog after = project().catalog();
+            Runnable returnToJobs = () -> {};
             try {
+                returnToJobs = runner.pipelines().deployed().recall(committed, after, checkCanceled);
                 committed.created.forEach((name, created) -> turnEnds.add(factory.redefinitions()
                         .begin(
                                 created.redefining(),
@@ -172,6 +174,8 @@ final class ClientTransaction implements DdlTransaction {
             } catch (RuntimeException e) {
                 deleteCopies(e);
                 throw e;
+            } finally {
+                returnToJobs.run();
             }
             use(new Draft());
             return waits.add(() -> runner.pipelines().awaitReadable(after, committed, checkCanceled));

@@ -12,6 +12,7 @@ import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.pipeline.PipelineStatus.State;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.server.control.Revisions;
+import io.millrace.server.project.RemotePipelines;
 import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.server.running.RunningSql;
 import io.millrace.server.supervisor.NextVersion;
@@ -34,16 +35,23 @@ public final class DdlPipelines {
     private final ProjectPipelineFactory factory;
     private final Function<String, @Nullable Supervisor> supervisors;
     private final PipelineControl control;
+    private final DeployedRelations deployed;
 
     public DdlPipelines(
             ProjectPipelineFactory factory,
             Revisions revisions,
             Function<String, @Nullable Supervisor> supervisors,
-            PipelineControl control) {
+            PipelineControl control,
+            RemotePipelines elsewhere) {
+        this.deployed = new DeployedRelations(factory.plans(), elsewhere, revisions);
         this.factory = factory;
         this.supervisors = supervisors;
         this.control = control;
         this.revisions = revisions;
+    }
+
+    DeployedRelations deployed() {
+        return deployed;
     }
 
     /** Waits for what a committed draft has created. Returns the warnings. */
@@ -77,7 +85,9 @@ public final class DdlPipelines {
     private List<String> awaitRunning(Pipeline pipeline, OnChange choice, Runnable checkCanceled) {
         String name = pipeline.name();
         if (factory.plans().isRemote(pipeline)) {
-            return List.of(name + " runs on a cluster. A change reaches it with 'millrace deploy'.");
+            return List.of(
+                    name
+                            + " runs on a cluster, and does not have the change yet. 'millrace status' shows whether it is being deployed.");
         }
         Problem waiting = awaitOutcome(name, checkCanceled);
         if (waiting != null && choice != OnChange.WAIT) {

@@ -58,7 +58,6 @@ final class DraftCommit {
 
     /** @param after the project with the draft's files */
     void run(ProjectCatalog after, List<ProjectEdits.TableChanges> rows, DdlTransaction.RowCommit rowCommit) {
-        DeployedRelations.requireUnaffected(factory.plans(), draft);
         try {
             requireCurrent();
             divide(rows);

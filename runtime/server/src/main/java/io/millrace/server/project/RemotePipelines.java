@@ -133,6 +133,16 @@ public interface RemotePipelines extends AutoCloseable {
      */
     default void follow(Set<List<String>> jobs, String digest) {}
 
+    /**
+     * Brings some hosted pipelines and their readers to this process with their state, so that DDL can change their tables. It may take minutes.
+     *
+     * @param successors for some of them, the pipelines that will take their place, each with its file
+     * @return to be run when the DDL has ended. The pipelines that exist then return to their jobs
+     */
+    default Runnable recall(Set<String> pipelines, Map<String, Map<String, String>> successors) {
+        return () -> {};
+    }
+
     /** Whether that is recorded for a job. */
     default boolean follows(List<String> job, String digest) {
         return false;
