@@ -205,10 +205,9 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     @Override
-    public void follow(Set<List<String>> wanted, String digest) {
+    public void follow(Set<String> wanted, String digest) {
         folder.readable()
-                .forEach(
-                        job -> folder.set(job, Deployments.Mark.FOLLOWS, wanted.contains(job.files()) ? digest : null));
+                .forEach(job -> folder.set(job, Deployments.Mark.FOLLOWS, wanted.contains(job.name()) ? digest : null));
     }
 
     @Override
@@ -217,10 +216,9 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     @Override
-    public boolean follows(List<String> files, String digest) {
+    public boolean follows(String name, String digest) {
         return folder.readable().stream()
-                .anyMatch(
-                        job -> job.files().equals(files) && digest.equals(folder.text(job, Deployments.Mark.FOLLOWS)));
+                .anyMatch(job -> job.name().equals(name) && digest.equals(folder.text(job, Deployments.Mark.FOLLOWS)));
     }
 
     @Override

@@ -314,7 +314,9 @@ public final class JobDeployer {
             ClusterPipeline job = new ClusterPipeline(folder, running.get(0));
             if (!job.hasEnded()) {
                 Deployment wider = editing(job.now(), scripts);
-                requireApplicable(wider, scripts);
+                if (!job.now().local().containsAll(wider.local())) { // else the server is applying the edit already
+                    requireApplicable(wider, scripts);
+                }
                 job.become(wider);
                 return staying.size() == scripts.size()
                         ? wider

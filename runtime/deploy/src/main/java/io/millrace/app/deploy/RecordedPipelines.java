@@ -62,6 +62,7 @@ class RecordedPipelines implements RemotePipelines {
                         .forEach(each -> hosted.put(
                                 each.name(),
                                 new Hosted(
+                                        deployment.name(),
                                         each.script(),
                                         addresses,
                                         engine.files(),

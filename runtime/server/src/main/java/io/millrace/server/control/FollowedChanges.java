@@ -2,7 +2,6 @@ package io.millrace.server.control;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -13,11 +12,11 @@ import java.util.stream.Stream;
 /**
  * Decides which jobs the server deploys by itself: those that differ from the files only because of migrations and DDL, or of an edit that
  * {@code millrace deploy} has begun. Once a user's edit waits
- * too, all changes of that job wait for {@code millrace deploy}. A job is identified by its files.
+ * too, all changes of that job wait for {@code millrace deploy}.
  */
 final class FollowedChanges {
     private Map<String, String> texts = Map.of();
-    private Map<List<String>, Job> jobs = Map.of();
+    private Map<String, Job> jobs = Map.of();
 
     /**
      * @param running stands for the SQL that the job runs
@@ -33,14 +32,13 @@ final class FollowedChanges {
      * @param newTexts by path, of all files
      * @param isAutomatic whether the last change of a file came from a migration or from DDL
      */
-    Set<List<String>> update(
-            Map<String, String> newTexts, Map<List<String>, Job> newJobs, Predicate<String> isAutomatic) {
+    Set<String> update(Map<String, String> newTexts, Map<String, Job> newJobs, Predicate<String> isAutomatic) {
         Set<String> changed = Stream.concat(texts.keySet().stream(), newTexts.keySet().stream())
                 .filter(path -> !Objects.equals(texts.get(path), newTexts.get(path)))
                 .collect(Collectors.toSet());
-        Set<List<String>> next = new HashSet<>();
-        newJobs.forEach((files, job) -> {
-            Job before = jobs.get(files);
+        Set<String> next = new HashSet<>();
+        newJobs.forEach((name, job) -> {
+            Job before = jobs.get(name);
             boolean follows;
             if (before == null || job.isFollowed()) {
                 follows = job.isFollowed();
@@ -53,7 +51,7 @@ final class FollowedChanges {
                         && changed.stream().allMatch(isAutomatic);
             }
             if (follows && job.differs()) {
-                next.add(files);
+                next.add(name);
             }
         });
         texts = newTexts;

@@ -17,7 +17,7 @@ import io.millrace.server.supervisor.Supervisor;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -75,12 +75,12 @@ final class HostedPipelines implements RemotePipelines.Server {
         }
         Map<String, JobDifference> found =
                 JobDifference.of(factory.plans(), factory.project().states().addresses());
-        Set<List<String>> following = follow(found.keySet());
+        Set<String> following = follow(found.keySet());
         Map<String, Found> next = new HashMap<>();
         found.forEach((name, difference) -> {
             Found known = differences.get(name);
             boolean isFollowed =
-                    following.stream().anyMatch(files -> pipelinesOf(files).contains(name));
+                    following.stream().anyMatch(job -> pipelinesOf(job).contains(name));
             if (known == null || !known.difference().equals(difference) || known.isFollowed() != isFollowed) {
                 notices.say(name, name + ": " + difference.reason() + " " + JobDifference.hint(isFollowed));
                 known = new Found(difference, isFollowed, System.currentTimeMillis());
@@ -91,17 +91,17 @@ final class HostedPipelines implements RemotePipelines.Server {
         compared = catalog;
     }
 
-    /** Records and returns the files of the jobs that the leader is to deploy. */
-    private Set<List<String>> follow(Set<String> differing) {
+    /** Records and returns the jobs that the leader is to deploy. */
+    private Set<String> follow(Set<String> differing) {
         ProjectPlans plans = factory.plans();
         boolean hasJobs = !plans.hosted().isEmpty();
         Map<String, String> texts = hasJobs ? plans.texts() : Map.of();
         String digest = hasJobs ? plans.digestOfFiles() : "";
-        Map<List<String>, FollowedChanges.Job> jobs = new HashMap<>();
+        Map<String, FollowedChanges.Job> jobs = new HashMap<>();
         for (RemotePipelines.Hosted each : plans.hosted().values()) {
-            jobs.computeIfAbsent(each.files(), files -> describe(files, differing, digest));
+            jobs.computeIfAbsent(each.job(), job -> describe(job, differing, digest));
         }
-        Set<List<String>> following = followed.update(
+        Set<String> following = followed.update(
                 texts,
                 jobs,
                 path -> texts.getOrDefault(path, "").equals(writtenByDdl.get(path))
@@ -114,10 +114,12 @@ final class HostedPipelines implements RemotePipelines.Server {
     }
 
     /** Those of a job, and those in its files. */
-    private Set<String> pipelinesOf(List<String> files) {
+    private Set<String> pipelinesOf(String job) {
+        Set<String> files = new HashSet<>();
         Set<String> names = new TreeSet<>();
         factory.plans().hosted().forEach((name, each) -> {
-            if (each.files().equals(files)) {
+            if (each.job().equals(job)) {
+                files.addAll(each.files());
                 names.add(name);
             }
         });
@@ -129,8 +131,8 @@ final class HostedPipelines implements RemotePipelines.Server {
         return names;
     }
 
-    private FollowedChanges.Job describe(List<String> files, Set<String> differing, String digest) {
-        Set<String> pipelines = pipelinesOf(files);
+    private FollowedChanges.Job describe(String job, Set<String> differing, String digest) {
+        Set<String> pipelines = pipelinesOf(job);
         Map<String, String> running = new HashMap<>();
         Map<String, String> wanted = new HashMap<>();
         for (String name : pipelines) {
@@ -147,7 +149,7 @@ final class HostedPipelines implements RemotePipelines.Server {
         boolean differs =
                 !Collections.disjoint(pipelines, differing) || !running.keySet().equals(pipelines);
         return new FollowedChanges.Job(
-                differs, running, wanted, elsewhere.follows(files, comparedDigest), elsewhere.follows(files, digest));
+                differs, running, wanted, elsewhere.follows(job, comparedDigest), elsewhere.follows(job, digest));
     }
 
     /** From any thread. */

@@ -61,6 +61,7 @@ public interface RemotePipelines extends AutoCloseable {
      * @param isSwitching whether its tables may still have the rows of the previous job's SQL
      */
     record Hosted(
+            String job,
             PlannedScript script,
             Addresses addresses,
             List<String> files,
@@ -127,11 +128,11 @@ public interface RemotePipelines extends AutoCloseable {
     default void lead(Project project, PipelineRuntime runtime, Consumer<String> notices) {}
 
     /**
-     * Records that some jobs, given by their files, are to be deployed again by the leader, and that the others are not.
+     * Records that some jobs are to be deployed again by the leader, and that the others are not.
      *
      * @param digest see {@link ProjectPlans#digestOfFiles}; with any other files, nothing is deployed
      */
-    default void follow(Set<List<String>> jobs, String digest) {}
+    default void follow(Set<String> jobs, String digest) {}
 
     /**
      * Brings some hosted pipelines and their readers to this process with their state, so that DDL can change their tables. It may take minutes.
@@ -144,7 +145,7 @@ public interface RemotePipelines extends AutoCloseable {
     }
 
     /** Whether that is recorded for a job. */
-    default boolean follows(List<String> job, String digest) {
+    default boolean follows(String job, String digest) {
         return false;
     }
 

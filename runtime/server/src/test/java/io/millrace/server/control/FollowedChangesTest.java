@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FollowedChangesTest {
-    private static final List<String> JOB = List.of("views");
+    private static final String JOB = "views";
     private static final String SCHEMA = "schema";
 
     private final FollowedChanges changes = new FollowedChanges();
