@@ -102,8 +102,7 @@ final class ClusterEditor {
         if (!candidates.isEmpty()) {
             notices.accept("Catching up on the cluster, while the present rows are served: "
                     + String.join(", ", candidates.keySet()) + ".");
-            job = before.hasSameCandidates(catchingUp) ? handover.resume(job) : addCandidates(job, catchingUp);
-            awaitCandidates(job);
+            job = catchUp(job, catchingUp);
             Steps.done("versions caught up");
         }
         change.run(job, candidates.keySet());
@@ -152,7 +151,34 @@ final class ClusterEditor {
         return records.of(next).editing(job.now().files(), job.now().local());
     }
 
-    private void awaitCandidates(ClusterPipeline job) throws Exception {
+    /** Candidates that fail would keep the other pipelines from running, so they are dropped. */
+    private ClusterPipeline catchUp(ClusterPipeline before, JobSpec wanted) throws Exception {
+        try {
+            ClusterPipeline job = folder.spec(before.now()).hasSameCandidates(wanted)
+                    ? handover.resume(before)
+                    : addCandidates(before, wanted);
+            awaitCandidates(job);
+            return job;
+        } catch (MillraceException e) {
+            Deployment now = folder.find(before.now().name()).orElseThrow(() -> e);
+            JobSpec spec = folder.spec(now);
+            if (spec.candidates().isEmpty()
+                    || files.lacksServer(now)
+                    || Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            try {
+                var unused = addCandidates(new ClusterPipeline(folder, now), files.spec(spec.scripts(), Map.of()));
+            } catch (MillraceException also) {
+                e.addSuppressed(also);
+                throw e;
+            }
+            throw new MillraceException(
+                    e.code(), "The job continues without the new versions: " + e.getMessage(), e.hint(), e);
+        }
+    }
+
+    private void awaitCandidates(ClusterPipeline job) throws InterruptedException {
         MoveProgress progress = new MoveProgress(notices);
         FailureWatch failures = new FailureWatch(job);
         try (KafkaJobLog log = folder.openLog(job.now())) {
@@ -160,18 +186,9 @@ final class ClusterEditor {
                     .map(JobStatus::point)
                     .map(JobStatus.Point::haveCandidatesCaughtUp)
                     .orElse(false)) {
-                MillraceException failure = failures.persistent();
-                if (failure != null) {
-                    dropCandidates(job);
-                    throw new MillraceException(
-                            failure.code(),
-                            "The job fails with the new versions, and continues without them: " + failure.getMessage(),
-                            failure.hint(),
-                            failure);
-                } else if (!isWanted.getAsBoolean()) {
-                    dropCandidates(job);
-                    throw new MillraceException(
-                            ErrorCode.USAGE, "its files were edited again, so the rebuild has ended");
+                failures.check();
+                if (!isWanted.getAsBoolean()) {
+                    throw new MillraceException(ErrorCode.USAGE, "its files were edited again");
                 } else if (files.lacksServer(job.now())) {
                     throw new MillraceException(
                             ErrorCode.UNAVAILABLE,
@@ -182,10 +199,6 @@ final class ClusterEditor {
                 progress.waitFor("the new versions to catch up");
             }
         }
-    }
-
-    private void dropCandidates(ClusterPipeline job) throws Exception {
-        var unused = addCandidates(job, files.spec(folder.spec(job.now()).scripts(), Map.of()));
     }
 
     /** The step from the job with the candidates to the one in which they have taken over. */

@@ -6,7 +6,6 @@ import io.millrace.flink.cluster.FlinkCluster;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** Tells a job that keeps failing from one that recovers, as from a lost TaskManager. */
 final class FailureWatch {
@@ -27,11 +26,10 @@ final class FailureWatch {
                 .orElse(Instant.MIN);
     }
 
-    /** Null unless the job has ended, or has failed several times since this was created and has no checkpoint since. */
-    @Nullable
-    MillraceException persistent() {
+    /** Throws if the job has ended, or has failed several times since this was created and has no checkpoint since. */
+    void check() {
         if (System.nanoTime() - dueNanos < 0) {
-            return null;
+            return;
         }
         dueNanos = System.nanoTime() + INTERVAL_NANOS;
         String state = job.stateOfJob();
@@ -44,9 +42,9 @@ final class FailureWatch {
         if (!hasEnded
                 && (failures.size() < MAX_FAILURES
                         || !cluster.isFailing(job.now().jobId()))) {
-            return null;
+            return;
         }
-        return new MillraceException(
+        throw new MillraceException(
                 ErrorCode.UNAVAILABLE,
                 failures.isEmpty()
                         ? "it has ended on the cluster"

@@ -75,9 +75,9 @@ class RecordedPipelines implements RemotePipelines {
     }
 
     private boolean isSwitching(Deployment job) {
-        return job.previous() != null
-                || (!job.awaitsFirstJob()
-                        && job.start().pipelines().values().stream().anyMatch(JobStart.Origin::switchesTables)
+        return job.awaitsFirstJob()
+                ? job.previous() != null
+                : (job.start().pipelines().values().stream().anyMatch(JobStart.Origin::switchesTables)
                         && !folder.has(job, Deployments.Mark.CAUGHT_UP));
     }
 
