@@ -51,8 +51,9 @@ final class DeployedRelations {
         }
         try {
             var unused = revisions.await(
-                    () -> Optional.of(revisions.image().deployments().keySet())
-                            .filter(hosted -> Collections.disjoint(hosted, affected)),
+                    () -> Optional.ofNullable(revisions.image())
+                            .filter(image ->
+                                    Collections.disjoint(image.deployments().keySet(), affected)),
                     checkCanceled);
             return release;
         } catch (RuntimeException e) {
