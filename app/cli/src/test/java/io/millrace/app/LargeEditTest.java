@@ -2,8 +2,6 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.TopicSpec;
@@ -18,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +80,9 @@ class LargeEditTest {
                 send(producer, 10, KEYS);
                 up.awaitRows("kept", row(KEYS));
                 up.awaitRows("edited", row(KEYS - 1));
-                long stateBytes = flink.askJob("/checkpoints").at("/latest/completed/state_size").asLong();
+                long stateBytes = flink.askJob("/checkpoints")
+                        .at("/latest/completed/state_size")
+                        .asLong();
                 long withState = edit(up, 2, KEYS);
 
                 System.out.printf(
