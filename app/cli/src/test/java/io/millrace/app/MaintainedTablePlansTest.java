@@ -240,8 +240,9 @@ class MaintainedTablePlansTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            NOW  | SELECT id, SUM(n * HOUR(NOW())) AS late FROM c GROUP BY id
-            NOW  | SELECT n < HOUR(NOW()) AS late, COUNT(*) AS ids FROM c GROUP BY n < HOUR(NOW())
+            NOW  | SELECT id, SUM(n * SECOND(NOW())) AS late FROM c GROUP BY id
+            NOW  | SELECT n < SECOND(NOW()) AS late, COUNT(*) AS ids FROM c GROUP BY n < SECOND(NOW())
+                 | SELECT id, SUM(n * HOUR(NOW())) AS late FROM c GROUP BY id
                  | SELECT id, SUM(CASE WHEN t < NOW() THEN n END) AS late FROM c GROUP BY id
                  | SELECT t < NOW() AS late, COUNT(*) AS ids FROM c GROUP BY t < NOW()
                  | SELECT id, SUM(RAND()) AS r FROM sales WHERE ts < NOW() GROUP BY id
@@ -274,7 +275,8 @@ class MaintainedTablePlansTest {
             HIDDEN_COLUMN   | `$max`       | SELECT id AS `$max`, ts FROM sales
             DATE_PATTERN    | 'MM-DD'      | SELECT DATE_FORMAT(ts, 'yyyy-DDD') AS d, DATE_FORMAT(ts, 'MM-DD') AS m FROM sales
             CLOCK           | NOW() AS     | SELECT id, NOW() AS seen FROM sales WHERE ts > NOW() - INTERVAL '1' HOUR
-            CLOCK           | NOW()) =     | SELECT id FROM sales WHERE ts > NOW() - INTERVAL '1' DAY AND HOUR(NOW()) = amount
+            CLOCK           | NOW()) =     | SELECT id FROM sales WHERE ts > NOW() - INTERVAL '1' DAY AND SECOND(NOW()) = amount
+                            |              | SELECT id FROM sales WHERE ts > NOW() - INTERVAL '1' DAY AND HOUR(NOW()) = amount
             CLOCK           | CURRENT_DATE | SELECT COUNT(*) AS n FROM TUMBLE(TABLE today, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end
             CLOCK           | PROCTIME()   | SELECT id FROM sales WHERE ts > PROCTIME() - INTERVAL '1' HOUR
             CLOCK           | NOW())       | SELECT * FROM sales MATCH_RECOGNIZE (ORDER BY ts MEASURES A.id AS a PATTERN (A) DEFINE A AS A.ts < NOW())

@@ -174,7 +174,9 @@ class StandbyReplicaTest {
                         .mapToLong(MemorySink.Commit::epoch)
                         .max()
                         .orElse(0));
-        Await.until("the follower has it", () -> follower.epoch() >= last);
+        // Frequent snapshots can delete epochs that a slow follower has not read. Its owner would then make another
+        // one.
+        Await.until("the follower has it", () -> follower.epoch() >= last || follower.isOutdated());
     }
 
     /** It ends without a last snapshot. */
