@@ -75,6 +75,44 @@ public record ForeignSchema(List<Type> types, List<Table> tables) {
             List<String> calls) {
         public static final String SQL = "sql";
 
+        /**
+         * For a source that knows only the whole definition, which then is the head.
+         *
+         * @param statement null unless it is written in SQL
+         */
+        public Routine(
+                String id,
+                String schema,
+                String name,
+                @Nullable String statement,
+                String language,
+                List<String> calls) {
+            this(
+                    id,
+                    schema,
+                    name,
+                    statement == null ? "" : statement,
+                    "",
+                    statement == null ? language : SQL,
+                    List.of(),
+                    false,
+                    calls);
+        }
+
+        /** Its definition; null unless it is written in SQL. */
+        public @Nullable String statement() {
+            return isSql() ? statementWith(body.strip()) : null;
+        }
+
+        /** Its definition with a query as the body; only the head if that is empty. */
+        public String statementWith(String query) {
+            if (query.isEmpty()) {
+                return head;
+            }
+            return head + " AS "
+                    + (query.contains("$$") ? "'" + query.replace("'", "''") + "'" : "$$\n" + query + "\n$$");
+        }
+
         public boolean isSql() {
             return language.equals(SQL);
         }

@@ -8,7 +8,6 @@ import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.StatementParser;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementNames;
 import java.util.List;
 import java.util.Locale;
@@ -92,7 +91,7 @@ final class FunctionFiles {
                 ? function.body().strip()
                 : "SELECT " + (function.returnsRows() ? "* FROM " : "") + "public." + Clause.quoted(function.name())
                         + "(" + arguments + ")";
-        return function.head() + " AS " + (body.contains("$$") ? SqlToken.literal(body) : "$$\n" + body + "\n$$");
+        return function.statementWith(body);
     }
 
     /** Returns the path of its file. */
