@@ -65,8 +65,8 @@ class DatabaseGuideTest {
                     Statement database = connection.createStatement()) {
                 database.execute(next().text());
                 assertThat(run(next().replace("db.example.com", address))).contains("shop.schema.sql", "1 of 1 view");
-                saveNext();
-                saveNext();
+                save(next());
+                save(next());
                 run(next());
                 assertThat(run(next())).contains("1 passed, 0 failed");
 
@@ -80,6 +80,7 @@ class DatabaseGuideTest {
                         assertThat(run(next())).contains("revenue");
                     }
                     assertThat(run(next())).contains("orders equals its database", "revenue equals its query");
+                    writeBack(database, address);
                 }
 
                 run(next());
@@ -100,7 +101,7 @@ class DatabaseGuideTest {
                         .text()))
                 .contains(row);
 
-        saveNext();
+        save(next());
         RunningFolder.until("the dashboard is read", () -> !panelQuery(up).isEmpty());
         assertThat(up.post("/api/sql", Map.of("sql", panelQuery(up))).path("rows"))
                 .hasToString("[[\"NO\",35.00],[\"FI\",25.00]]");
@@ -123,12 +124,24 @@ class DatabaseGuideTest {
         up.awaitRows("revenue", "SE 5.00", "NO 35.00");
     }
 
+    private void writeBack(Statement database, String address) throws Exception {
+        database.execute(next().text());
+        save(next().replace("db.example.com", address).replace("${env:PGPASSWORD}", "unchecked"));
+        database.execute("UPDATE orders SET amount = 40 WHERE id = 2");
+        RunningFolder.until("the database has the new revenue", () -> {
+            try (ResultSet rows =
+                    database.executeQuery("SELECT FROM reports.revenue WHERE country = 'NO' AND revenue = 40")) {
+                return rows.next();
+            }
+        });
+    }
+
     private ManualExample next() {
         return new ManualExample(examples.remove());
     }
 
-    private void saveNext() throws IOException {
-        String text = next().text();
+    private void save(ManualExample example) throws IOException {
+        String text = example.text();
         Path file = folder.resolve(
                 FILE_NAME.matcher(text).results().findFirst().orElseThrow().group(1));
         Files.createDirectories(file.getParent());

@@ -23,26 +23,6 @@ final class DatabaseScenarios {
 
     private DatabaseScenarios() {}
 
-    static void cdcGuide(ScenarioRun run) throws Exception {
-        PostgresServer server = start(run, "millrace LOGIN REPLICATION");
-        Connection shop = createDatabase(run, server, "shop", "millrace", CUSTOMERS);
-        Connection reports = createDatabase(
-                run,
-                server,
-                "reports",
-                "millrace",
-                "CREATE TABLE country_report (country text PRIMARY KEY, customers bigint)");
-
-        run.deploy(
-                "cdc_counts", run.next().replace("db.example.com", "127.0.0.1").withOption("port", server.port()));
-        run.awaitRows("customer_counts", "FI|1", "NO|2");
-
-        run.deploy("cdc_report", run.next().replace("db.example.com", "127.0.0.1:" + server.port()));
-        awaitRows(reports, "country_report", "(FI,1)", "(NO,2)");
-        execute(shop, "UPDATE customers SET country = 'NO' WHERE id = 1");
-        awaitRows(reports, "country_report", "(NO,3)");
-    }
-
     static void cdcReference(ScenarioRun run) throws Exception {
         PostgresServer server = start(run, "millrace LOGIN REPLICATION");
         Connection shop = createDatabase(run, server, "shop", "millrace", CUSTOMERS);

@@ -12,10 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Evaluates the examples in the tables of the function and type references, many in one query. */
+/** Evaluates the examples in the tables of Flink's functions and types, many in one query. */
 final class ExpressionTables {
-    private static final String FUNCTIONS = "docs/reference/functions.md";
-    private static final String TYPES = "docs/reference/types.md";
     private static final Pattern FUNCTION = Pattern.compile("(?m)^\\| `(.+?)` \\| (`.*?`|varies) \\| .* \\|$");
     private static final Pattern TYPE = Pattern.compile("(?m)^\\| `(.+?)` \\| `(.+?)` \\| .* \\|$");
     private static final String AGGREGATED = " FROM (VALUES (1, 'a'), (2, 'b'), (6, 'b')) AS t (x, s)";
@@ -26,22 +24,17 @@ final class ExpressionTables {
         this.session = session;
     }
 
-    static boolean areOn(Page page) {
-        return page.name().equals(FUNCTIONS) || page.name().equals(TYPES);
-    }
-
     /** Does nothing for other pages. */
     void check(Page page) throws IOException {
-        if (page.name().equals(FUNCTIONS)) {
-            functions(page);
-        } else if (page.name().equals(TYPES)) {
+        if (page.isInFlink()) {
             types(page);
+            functions(page);
         }
     }
 
     private void functions(Page page) throws IOException {
         int aggregates = page.text().indexOf("## Aggregate functions");
-        List<MatchResult> rows = FUNCTION.matcher(page.text()).results().toList();
+        List<MatchResult> rows = rows(FUNCTION, page, "## Functions", page.text().length());
         List<String> examples =
                 rows.stream().map(row -> row.group(1).replace("\\|", "|")).toList();
         int scalars =
@@ -67,7 +60,7 @@ final class ExpressionTables {
     }
 
     private void types(Page page) throws IOException {
-        List<MatchResult> rows = TYPE.matcher(page.text()).results().toList();
+        List<MatchResult> rows = rows(TYPE, page, "## Data types", page.text().indexOf("\n## Functions"));
         List<String> types = evaluate(
                 rows.stream().map(row -> "TYPEOF(" + row.group(2) + ")").toList(), "");
         for (int i = 0; i < rows.size(); i++) {
@@ -76,6 +69,14 @@ final class ExpressionTables {
                 throw new AssertionError(rows.get(i).group(2) + " has the type " + type);
             }
         }
+    }
+
+    /** The rows of the tables from a heading up to an offset. */
+    private static List<MatchResult> rows(Pattern row, Page page, String heading, int end) {
+        return row.matcher(page.text())
+                .region(page.text().indexOf("\n" + heading), end)
+                .results()
+                .toList();
     }
 
     private List<String> evaluate(List<String> expressions, String from) throws IOException {

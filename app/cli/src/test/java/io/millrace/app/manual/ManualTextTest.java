@@ -208,7 +208,7 @@ class ManualTextTest {
     void everyBuiltInFunctionIsInTheReference() {
         Set<String> documented = found(
                 "(\\w+)",
-                String.join(" ", Page.read("docs/reference/functions.md").spans()));
+                String.join(" ", Page.read(Page.FLINK_DIALECT).spans()));
         assertThat(BuiltInFunctionDefinitions.getDefinitions().stream()
                         .filter(function -> !function.isInternal() && function.getKind() != FunctionKind.OTHER)
                         .map(BuiltInFunctionDefinition::getSqlName)

@@ -24,9 +24,9 @@ record Page(String name, String text) {
     /** Pages that do not follow the conventions for examples. Their links and names are still checked. */
     private static final Set<String> WITHOUT_CONVENTIONS = Set.of("docs/benchmarks.md", "docs/scale.md");
 
+    static final String FLINK_DIALECT = "docs/reference/flink-dialect.md";
     static final String SET_FLINK = "SET 'table.sql-dialect' = 'flink';\n";
 
-    private static final Pattern IN_FLINK = Pattern.compile("docs/reference/(statements|select|types|functions)\\.md");
     private static final Pattern FENCED = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final Pattern SPAN = Pattern.compile("``(.+?)``|`([^`]+)`");
@@ -77,9 +77,9 @@ record Page(String name, String text) {
                 .toList();
     }
 
-    /** Whether it is a part of the reference of Flink's dialect. */
+    /** Whether its examples are in Flink's dialect. */
     boolean isInFlink() {
-        return IN_FLINK.matcher(name).matches();
+        return name.equals(FLINK_DIALECT);
     }
 
     Path file() {

@@ -19,7 +19,6 @@ record Scenario(String page, Body body) {
             new Scenario("docs/reference/sql-port.md", ClientScenarios::subscribe),
             new Scenario("docs/reference/kafka-clients.md", ClientScenarios::shareGroup),
             new Scenario("docs/reference/models.md", ModelScenario::run),
-            new Scenario("docs/guides/change-data-capture.md", DatabaseScenarios::cdcGuide),
             new Scenario("docs/reference/connectors/cdc.md", DatabaseScenarios::cdcReference),
             new Scenario("docs/reference/import.md", DatabaseScenarios::importReference),
             new Scenario("docs/reference/connectors/jdbc.md", DatabaseScenarios::jdbc),

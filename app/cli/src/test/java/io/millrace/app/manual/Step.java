@@ -46,8 +46,7 @@ record Step(Page page, @Nullable Scenario scenario) {
 
         Stream<Page> others = Page.withExamples().stream()
                 .filter(page -> !page.name().equals(TUTORIAL))
-                .filter(page -> ExpressionTables.areOn(page)
-                        || page.blocks().stream().anyMatch(block -> LANGUAGES.contains(block.language())));
+                .filter(page -> page.blocks().stream().anyMatch(block -> LANGUAGES.contains(block.language())));
         return Stream.concat(
                         Stream.concat(Stream.of(Page.read(TUTORIAL)), others).map(page -> new Step(page, null)),
                         Scenario.ALL.stream().map(scenario -> new Step(Page.read(scenario.page()), scenario)))

@@ -478,7 +478,7 @@ final class ExpressionBinder {
                             NearestName.hint(
                                     name,
                                     Binder.functionNames(),
-                                    "The manual lists the functions in docs/reference/postgres.md."))
+                                    "The manual lists the functions in docs/reference/functions.md."))
                     .lacking(Refusal.Missing.FUNCTION);
         }
     }

@@ -214,7 +214,7 @@ class PostgresFunctionsTest {
 
     @Test
     void theReferenceListsEveryFunction() throws IOException {
-        String page = Files.readString(Path.of("../../docs/reference/postgres.md"));
+        String page = Files.readString(Path.of("../../docs/reference/functions.md"));
         assertThat(Binder.functionNames()).allMatch(name -> page.contains("`" + name + "`"));
     }
 
