@@ -62,6 +62,23 @@ class CheckCommandTest {
     }
 
     @Test
+    void namesItAlsoInASubfolderAndBesideAMaterializedView() throws IOException {
+        CommandRun run = project.with("millrace.yaml", "dialect: postgres")
+                .with("sources.sql", "CREATE TABLE t (id int PRIMARY KEY, amount numeric);")
+                .with("views/a.sql", "CREATE VIEW alone AS SELECT amount::text FROM t;")
+                .with("views/b.sql", """
+                        CREATE MATERIALIZED VIEW copy AS SELECT id, amount FROM t;
+                        CREATE VIEW beside AS SELECT to_jsonb(amount) FROM copy;
+                        """)
+                .with("migrations/1.sql", "CREATE VIEW outdated AS SELECT dropped FROM t;")
+                .run("check");
+        assertThat(run.exitCode()).as(run.out()).isZero();
+        assertThat(run.out())
+                .containsOnlyOnce("views/a.sql:1:29: warning: 'alone' may differ from PostgreSQL")
+                .containsOnlyOnce("views/b.sql:2:30: warning: 'beside' may differ from PostgreSQL");
+    }
+
+    @Test
     void tellsWhatIsOpenUntilTheProjectIsClosed() throws IOException {
         String note = "Every user can read these relations";
         project.with("a.sql", "CREATE MATERIALIZED VIEW total AS SELECT SUM(x) AS x FROM t;");

@@ -132,6 +132,10 @@ final class SchemaImport {
         result.plain()
                 .forEach(view -> System.out.println("  " + view
                         + " is a plain view: its values change continuously, so they are computed when it is read"));
+        if (!result.sorted().isEmpty()) {
+            System.out.println("  Unlike in PostgreSQL, a query does not inherit the ORDER BY of "
+                    + String.join(", ", result.sorted()) + ". Give the query its own.");
+        }
         result.filtered()
                 .forEach((view, tables) ->
                         System.out.println("  " + view + " has the policies of " + String.join(", ", tables)));

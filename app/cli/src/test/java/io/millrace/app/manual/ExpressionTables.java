@@ -34,7 +34,8 @@ final class ExpressionTables {
 
     private void functions(Page page) throws IOException {
         int aggregates = page.text().indexOf("## Aggregate functions");
-        List<MatchResult> rows = rows(FUNCTION, page, "## Functions", page.text().length());
+        List<MatchResult> rows =
+                rows(FUNCTION, page, "## Functions", page.text().length());
         List<String> examples =
                 rows.stream().map(row -> row.group(1).replace("\\|", "|")).toList();
         int scalars =

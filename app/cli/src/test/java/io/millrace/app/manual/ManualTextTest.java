@@ -206,9 +206,8 @@ class ManualTextTest {
     /** {@link ManualExamplesTest} checks the other direction, by running the examples. */
     @Test
     void everyBuiltInFunctionIsInTheReference() {
-        Set<String> documented = found(
-                "(\\w+)",
-                String.join(" ", Page.read(Page.FLINK_DIALECT).spans()));
+        Set<String> documented =
+                found("(\\w+)", String.join(" ", Page.read(Page.FLINK_DIALECT).spans()));
         assertThat(BuiltInFunctionDefinitions.getDefinitions().stream()
                         .filter(function -> !function.isInternal() && function.getKind() != FunctionKind.OTHER)
                         .map(BuiltInFunctionDefinition::getSqlName)

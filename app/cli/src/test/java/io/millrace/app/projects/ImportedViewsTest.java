@@ -3,6 +3,7 @@ package io.millrace.app.projects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.CommandRun;
+import io.millrace.planner.postgres.value.Difference;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.PostgresServer;
 import java.nio.file.Files;
@@ -64,6 +65,49 @@ class ImportedViewsTest {
                 migrate(database, server, url);
             }
         }
+    }
+
+    @Test
+    void theImportNamesTheDifferencesOfPlainAndMaterializedViews() throws Exception {
+        try (PostgresServer database = PostgresServer.start("wal_level=logical")) {
+            database.execute("""
+                    CREATE SCHEMA billing;
+                    CREATE TABLE bills (id int PRIMARY KEY, due timestamptz, amount numeric);
+                    CREATE VIEW waiting AS SELECT now() - due AS age, amount::text AS label FROM bills ORDER BY id;
+                    CREATE VIEW billing.overdue AS SELECT now() - due AS age, to_jsonb(amount) AS amount FROM bills;
+                    CREATE VIEW documents AS SELECT jsonb_agg(b) FROM bills b;
+                    CREATE VIEW largest AS WITH b AS (SELECT * FROM bills) SELECT id FROM b ORDER BY amount DESC LIMIT 3""");
+            String url = "postgresql://postgres@127.0.0.1:" + database.port() + "/postgres";
+            String imported = CommandRun.succeed("init", folder.toString(), "--from", url, "--views");
+            assertThat(imported)
+                    .contains("4 of 4 views", "waiting is a plain view", "billing.overdue is a plain view")
+                    .contains("does not inherit the ORDER BY of largest.");
+            List<String> warnings = differences(imported);
+            assertThat(warnings)
+                    .satisfiesExactlyInAnyOrder(
+                            line -> assertThat(line).contains("'waiting'", Difference.FREE_SCALE_AS_TEXT.reason()),
+                            line -> assertThat(line).contains("overdue'", Difference.FREE_SCALE_IN_JSON.reason()),
+                            line -> assertThat(line).contains("'documents'", Difference.FREE_SCALE_IN_JSON.reason()));
+            assertThat(differences(CommandRun.succeed("check", folder.toString())))
+                    .containsExactlyInAnyOrderElementsOf(warnings);
+
+            Path definitions = folder.resolve("database.sql");
+            Files.writeString(definitions, Files.readString(definitions).replace("${env:PGPASSWORD}", "unused"));
+            database.execute(
+                    "CREATE OR REPLACE VIEW waiting AS SELECT now() - due AS age, coalesce(id, 0.5)::text AS label FROM bills");
+            assertThat(differences(importing()))
+                    .singleElement()
+                    .asString()
+                    .contains("'waiting'", Difference.ONE_SCALE_AS_TEXT.reason());
+        }
+    }
+
+    /** The place and the message of each. */
+    private static List<String> differences(String output) {
+        return output.lines()
+                .filter(line -> line.contains("may differ from PostgreSQL"))
+                .map(line -> line.replaceFirst("^.*?views/", "").replaceFirst("\\. Give it a scale.*", ""))
+                .toList();
     }
 
     private void migrate(PostgresServer database, Server server, String url) throws Exception {

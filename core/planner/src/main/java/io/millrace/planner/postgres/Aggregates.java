@@ -355,6 +355,7 @@ final class Aggregates {
             Value pairs = array(binding.generic.pair(value, arguments.get(1)));
             return GenericFunctions.typed(kernel("jsonObject", Type.TEXT, pairs, Literals.text(" ")), json);
         } else if (name.startsWith("json")) {
+            casts.differences().inJson(value);
             return GenericFunctions.typed(
                     kernel(
                             "jsonArrayOf",

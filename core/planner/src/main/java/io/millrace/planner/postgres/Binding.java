@@ -147,6 +147,9 @@ final class Binding {
         Rows.Subquery subquery = binder.get();
         Column placeholder = context.column("$subquery", subquery.type());
         subqueries.put(placeholder.id(), new Deferred(subquery, binder));
+        if (subquery instanceof Rows.Scalar scalar) {
+            casts.differences().passed(Value.of(scalar.value().reference()), placeholder);
+        }
         return Value.of(placeholder.reference());
     }
 

@@ -94,21 +94,31 @@ record Block(LogicalNode rows, List<Field> columns, List<Order> order, LostOrder
     }
 
     /** A query that selects all columns of this one. */
-    Block nested(PlanningContext context) {
-        return reading(project(context));
+    Block nested(Binding binding) {
+        return reading(binding, project(binding.context));
     }
 
     /** The same for other rows with such columns. */
-    Block reading(Relation other) {
+    Block reading(Binding binding, Relation other) {
+        passTo(binding, other);
         return new Block(other.node(), columns, List.of(), lostOrder())
                 .withValues(zip(values(), other.columns(), Value::in));
     }
 
+    /** Lets the differences from PostgreSQL in its values be found where another query uses their columns. */
+    void passTo(Binding binding, Relation other) {
+        for (int i = 0; i < columns.size(); i++) {
+            binding.casts
+                    .differences()
+                    .passed(columns.get(i).value(), other.columns().get(i));
+        }
+    }
+
     /** As {@link #nested}, but it keeps the order. */
-    Block nestedInOrder(PlanningContext context) {
+    Block nestedInOrder(Binding binding) {
         List<Field> all = new ArrayList<>(columns);
         List<Integer> positions = map(order, key -> Field.position(all, key.value()));
-        Block nested = withColumns(all).nested(context);
+        Block nested = withColumns(all).nested(binding);
         return new Block(
                 nested.rows,
                 nested.columns.subList(0, columns.size()),
@@ -128,6 +138,6 @@ record Block(LogicalNode rows, List<Field> columns, List<Order> order, LostOrder
         }
         Block groupable = withValues(map(values(), binding.casts::groupable));
         Relation all = groupable.project(binding.context);
-        return groupable.reading(all.with(new AggregateNode(all.node(), all.columns(), List.of())));
+        return groupable.reading(binding, all.with(new AggregateNode(all.node(), all.columns(), List.of())));
     }
 }

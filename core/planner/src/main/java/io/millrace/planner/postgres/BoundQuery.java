@@ -35,7 +35,7 @@ public record BoundQuery(
         Block block = (given.columns().isEmpty()
                         ? given.withColumns(List.of(new Field("none", Literals.integer(1))))
                         : given)
-                .nestedInOrder(binding.context);
+                .nestedInOrder(binding);
         List<String> names = FlinkText.unique(block.names());
         String shownBy = block.order().stream()
                 .takeWhile(key -> key.column() >= 0 && names.get(key.column()).matches("[^-,$\\s]([^,]*[^,\\s])?"))

@@ -62,7 +62,7 @@ public record BoundRead(
     public static BoundRead of(Query query, Catalog catalog, List<Argument> arguments, boolean isGeneric) {
         ReadInputs inputs = new ReadInputs(arguments, isGeneric);
         Binding binding = Binding.forRead(catalog, inputs);
-        Block block = new QueryBinder(binding, Scope.EMPTY).resolved(query).nestedInOrder(binding.context);
+        Block block = new QueryBinder(binding, Scope.EMPTY).resolved(query).nestedInOrder(binding);
         return new BoundRead(
                 block.rows(),
                 block.names(),

@@ -80,7 +80,7 @@ final class CommonTable {
         }
         Relation rows = binding.catalog.namedQueries().read(this, this::copy);
         Block copy = requireNonNull(shape);
-        Block read = copy.reading(rows);
+        Block read = copy.reading(binding, rows);
         List<Column> keys =
                 rows.columns().subList(copy.columns().size(), rows.columns().size());
         return new Block(

@@ -579,6 +579,9 @@ final class ExpressionBinder {
                 || !modifiers.order().isEmpty()) {
             throw new Invalid(call.name() + " cannot have DISTINCT, ORDER BY or FILTER", null);
         }
-        return windows.call(call.name(), operands.bind(call.arguments()));
+        List<Value> arguments = operands.bind(call.arguments());
+        Value result = windows.call(call.name(), arguments);
+        casts.differences().aggregated(call.name(), arguments, result);
+        return result;
     }
 }

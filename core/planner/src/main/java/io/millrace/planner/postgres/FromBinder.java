@@ -14,7 +14,6 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LookupJoinNode;
-import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.TemporalJoinNode;
 import io.millrace.optimizer.logical.ValuesNode;
 import io.millrace.plan.PlanCorrection;
@@ -37,7 +36,6 @@ import java.util.Objects;
 /** Binds a FROM clause. */
 final class FromBinder {
     private final Binding binding;
-    private final PlanningContext context;
     private final Scope outer;
     private final JoinBinder joins;
     private final boolean needsElementOrder;
@@ -53,7 +51,6 @@ final class FromBinder {
     /** @param needsElementOrder whether the query uses {@link #elementOrder} */
     FromBinder(Binding binding, Scope outer, boolean needsElementOrder) {
         this.binding = binding;
-        this.context = binding.context;
         this.outer = outer;
         this.joins = new JoinBinder(binding, outer);
         this.needsElementOrder = needsElementOrder;
@@ -74,7 +71,7 @@ final class FromBinder {
 
     /** A query that is all of the clause keeps its order. */
     private From ordered(Block query, String name, Source.Alias alias, Span at) {
-        Block block = renamed(query.nestedInOrder(context), alias, at);
+        Block block = renamed(query.nestedInOrder(binding), alias, at);
         subqueryOrder =
                 map(block.order(), key -> new Block.Order(key.value(), -1, key.isDescending(), key.isNullFirst()));
         return From.of(Objects.requireNonNullElse(alias.name(), name), block, List.of(), From.Plain.TABLE);
@@ -88,9 +85,9 @@ final class FromBinder {
     /** A query as an item. Only a read keeps its order. */
     private Block nested(Block query) {
         if (!binding.isRead()) {
-            return query.nested(context);
+            return query.nested(binding);
         }
-        Block block = query.nestedInOrder(context);
+        Block block = query.nestedInOrder(binding);
         List<Block.Order> order = map(
                 block.order(), key -> new Block.Order(key.value().padded(), -1, key.isDescending(), key.isNullFirst()));
         if (items == 1) {
@@ -201,7 +198,7 @@ final class FromBinder {
                     Binding.flinkPath(path),
                     () -> new QueryBinder(binding.forView(view), Scope.EMPTY).resolved(view.query()));
             return query.withColumns(Field.renamed(query.columns(), view.columns(), at))
-                    .nestedInOrder(context);
+                    .nestedInOrder(binding);
         }
         Catalog.Table table = binding.table(path, at);
         Relation rows = table.rows().get();
@@ -209,7 +206,7 @@ final class FromBinder {
                 table.type().getFields(),
                 rows.columns(),
                 (field, column) -> new Field(field.getName(), Value.of(column, field.getType())));
-        return new Block(rows.node(), columns).inheriting(table.order()).nested(context);
+        return new Block(rows.node(), columns).inheriting(table.order()).nested(binding);
     }
 
     private From table(Source.Table source, From visible) {

@@ -96,22 +96,26 @@ final class MatchBinder {
         Rows operands = new Rows(binding, from.rows().get());
         List<Field> resolved = Field.mapped(input, operands::resolve);
         Relation rows = new Block(operands.node(), resolved).project(binding.context);
-        return result.reading(new Relation(new MatchNode(
-                rows.node(),
-                rows.columns(),
-                rows.at(List.copyOf(keys.keySet())),
-                zip(
-                        order,
-                        rows.at(sorted),
-                        (key, column) -> new SortKey(column, !key.isDescending(), !key.isNullFirst())),
-                clauses,
-                zip(
-                        names,
-                        result.values(),
-                        (name, value) ->
-                                binding.context.column(name, value.expression().type())),
-                new RowType(zip(
-                        names, result.values(), (name, value) -> new RowType.RowField(name, value.declaredType()))))));
+        return result.reading(
+                binding,
+                new Relation(new MatchNode(
+                        rows.node(),
+                        rows.columns(),
+                        rows.at(List.copyOf(keys.keySet())),
+                        zip(
+                                order,
+                                rows.at(sorted),
+                                (key, column) -> new SortKey(column, !key.isDescending(), !key.isNullFirst())),
+                        clauses,
+                        zip(
+                                names,
+                                result.values(),
+                                (name, value) -> binding.context.column(
+                                        name, value.expression().type())),
+                        new RowType(zip(
+                                names,
+                                result.values(),
+                                (name, value) -> new RowType.RowField(name, value.declaredType()))))));
     }
 
     private List<Block.Order> order() {

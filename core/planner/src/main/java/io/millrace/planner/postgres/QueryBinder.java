@@ -85,7 +85,7 @@ final class QueryBinder {
         if (sorted.query() instanceof Query.Select select) {
             block = new SelectBinder(binding, scope, select, sorted.order(), isLimited).bind();
         } else {
-            Block rows = resolved(sorted.query()).nested(binding.context);
+            Block rows = resolved(sorted.query()).nested(binding);
             List<String> names = rows.columns().stream().map(Field::name).toList();
             ExpressionBinder expressions =
                     new ExpressionBinder(binding, scope.inner(List.of(), rows.columns()), "ORDER BY", null);
@@ -109,7 +109,7 @@ final class QueryBinder {
         } else if (block.order().isEmpty() && !block.values().stream().allMatch(Value::isConstant)) {
             binding.requireKept(block.lostOrder(), "before this LIMIT");
         }
-        Block rows = resolved(block).nestedInOrder(binding.context).inheriting(LostOrder.NONE);
+        Block rows = resolved(block).nestedInOrder(binding).inheriting(LostOrder.NONE);
         List<SortKey> keys = new Rows(binding, rows.rows()).order(rows.order());
         long skipped = Objects.requireNonNullElse(offset, 0L);
         return rows.withRows(
@@ -222,8 +222,10 @@ final class QueryBinder {
                 sides.get(1).values(),
                 (first, second) ->
                         !compares && first.origin() == second.origin() ? first : Value.of(first.expression()));
+        Relation result = setOperation(SetOperationNode.Kind.valueOf(operation.operator()), operation.isAll(), sides);
+        sides.get(1).passTo(binding, result);
         return left.withValues(both)
-                .reading(setOperation(SetOperationNode.Kind.valueOf(operation.operator()), operation.isAll(), sides))
+                .reading(binding, result)
                 .inheriting(compares ? LostOrder.NONE : left.lostOrder().and(right.lostOrder()));
     }
 
@@ -299,6 +301,6 @@ final class QueryBinder {
         }
         return parts.size() == 1
                 ? parts.get(0)
-                : parts.get(0).reading(setOperation(SetOperationNode.Kind.UNION, true, parts));
+                : parts.get(0).reading(binding, setOperation(SetOperationNode.Kind.UNION, true, parts));
     }
 }

@@ -415,7 +415,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
             throw new Invalid("The expressions of DISTINCT ON must be the first ones of ORDER BY", null);
         }
         Block input = new Block(block.rows(), all, concat(block.order(), elementOrder), LostOrder.NONE)
-                .nestedInOrder(binding.context);
+                .nestedInOrder(binding);
         List<Value> by = map(partition, input.values()::get);
         List<Block.Order> within = matching(input.order(), key -> !by.contains(key.value()));
         Rows keyed = new Rows(binding, input.rows());

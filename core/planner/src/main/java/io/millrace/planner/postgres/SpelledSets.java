@@ -50,7 +50,7 @@ final class SpelledSets {
     /** With ALL, equal rows are numbered, so that each has at most one match. */
     private Side side(Block given, boolean isAll) {
         Block block = given.withValues(map(given.values(), value -> value.castTo(value.type())))
-                .nested(binding.context);
+                .nested(binding);
         List<Value> keys = map(block.values(), binding.casts::identity);
         if (!isAll) {
             return new Side(block, keys);

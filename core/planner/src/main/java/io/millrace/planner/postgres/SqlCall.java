@@ -159,7 +159,7 @@ final class SqlCall {
             rows = rows.withColumns(
                     map(rows.columns(), column -> column.name().isEmpty() ? new Field(name, column.value()) : column));
             if (!returnsSet()) {
-                Block one = rows.nested(binding.context);
+                Block one = rows.nested(binding);
                 rows = new Block(
                         new DependentJoinNode(JoinType.LEFT, ValuesNode.ONE_ROW, one.rows(), TRUE),
                         Field.mapped(one.columns(), Value::padded));

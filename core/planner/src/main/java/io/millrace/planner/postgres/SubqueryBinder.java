@@ -79,6 +79,9 @@ final class SubqueryBinder {
 
     Rows.Subquery scalar(Block block) {
         Relation query = block.project(context);
+        binding.casts
+                .differences()
+                .passed(block.values().get(0), query.columns().get(0));
         return new Rows.Scalar(query.node(), query.columns().get(0), UnaryOperator.identity());
     }
 
@@ -122,7 +125,7 @@ final class SubqueryBinder {
                 block.values(),
                 (outer, inner) -> isComparison ? comparable(outer, inner) : List.of(outer, inner));
         List<Value> outer = map(pairs, pair -> pair.get(0));
-        Block rows = block.withValues(map(pairs, pair -> pair.get(1))).nested(context);
+        Block rows = block.withValues(map(pairs, pair -> pair.get(1))).nested(binding);
         if (test.isAll() && symbol.equals("<>")) {
             return any(rows.rows(), operators.compareRows("=", outer, rows.values()));
         } else if (outer.size() == 1

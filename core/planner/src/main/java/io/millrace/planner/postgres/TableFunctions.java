@@ -47,7 +47,7 @@ final class TableFunctions {
         return new Block(
                 rows.node(),
                 concat(
-                        input.reading(rows).columns(),
+                        input.reading(binding, rows).columns(),
                         Field.of(rows.columns()
                                 .subList(input.columns().size(), rows.columns().size()))));
     }

@@ -58,6 +58,18 @@ class DifferencesTest {
         md5(round(free, 2)::text) || price || n      ;
         coalesce(price, 0)::text                     ; ONE_SCALE_AS_TEXT
         round(coalesce(price, 0), 2)::text           ;
+        coalesce(price, 0)::numeric(10, 2)::text     ;
+        sum(CASE WHEN n > 0 THEN price ELSE 0 END)::text ; ONE_SCALE_AS_TEXT
+        sum(price)::text                             ;
+        to_json(free)                                ; FREE_SCALE_IN_JSON
+        json_build_object('mean', avg(price))        ; FREE_SCALE_IN_JSON
+        jsonb_build_array(n, free)                   ; FREE_SCALE_IN_JSON
+        jsonb_agg(free)                              ; FREE_SCALE_IN_JSON
+        jsonb_object_agg(name, free)                 ; FREE_SCALE_IN_JSON
+        array_to_json(ARRAY[free])                   ; FREE_SCALE_IN_JSON
+        row_to_json(ROW(n, free))                    ; FREE_SCALE_IN_JSON
+        jsonb_build_array(round(free, 2), price, 1.5) ;
+        jsonb_build_object('n', coalesce(price, 0))  ; ONE_SCALE_IN_JSON
         floor(price / 7 * 7)                         ; ROUNDED_QUOTIENT
         floor(price * 7 / 7)                         ;
         stddev(free)                                 ; LARGE_VARIANCE
@@ -73,15 +85,41 @@ class DifferencesTest {
         name ~ 'a|ab'                                ;
         at::time                                     ; TIME_PRECISION
         at::timestamp(3)::time                       ;
-        json_agg(t)::text                            ; JSON_LINE_BREAKS
+        json_agg(ROW(n))::text                       ; JSON_LINE_BREAKS
         json_agg(n)::text                            ;
         xpath('/a/b', doc)                           ; XML_ATTRIBUTES
         xpath('/a/b/text()', doc)                    ;
         cash::text                                   ; MONEY
+        sum(cash)::text                              ; MONEY
+        to_jsonb(cash)                               ; MONEY
+        cash / 3                                     ; MONEY
+        cash * 0.075                                 ; MONEY
+        cash * n                                     ;
         cash + cash                                  ;
         """)
     void aDifferenceIsNamed(String expression, @Nullable Difference expected) {
         assertThat(differences(plan(SESSION, "SELECT " + expression + " AS x FROM t")))
+                .isEqualTo(
+                        expected == null ? List.of() : List.of("'v' may differ from PostgreSQL: " + expected.reason()));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+        SELECT md5(p::text) FROM (SELECT coalesce(price, 0) AS p FROM t) s                             ; ONE_SCALE_AS_TEXT
+        SELECT md5(p::text) FROM (SELECT round(coalesce(price, 0), 2) AS p FROM t) s                   ;
+        SELECT md5(q::text) FROM (SELECT coalesce(price, 0) AS p, price AS q FROM t) s                 ;
+        WITH s AS (SELECT id, coalesce(price, 0) AS p FROM t) SELECT b.p::text FROM s a LEFT JOIN s b USING (id) ; ONE_SCALE_AS_TEXT
+        SELECT p::text FROM (SELECT price AS p FROM t UNION ALL SELECT n FROM t) s                     ; ONE_SCALE_AS_TEXT
+        SELECT p::text FROM (SELECT coalesce(price, 0) AS p FROM t) s GROUP BY p                       ; ONE_SCALE_AS_TEXT
+        SELECT (lag(coalesce(price, 0)) OVER (ORDER BY id))::text FROM t                               ; ONE_SCALE_AS_TEXT
+        SELECT to_jsonb((SELECT coalesce(sum(price), 0) FROM t)) FROM t                                ; ONE_SCALE_IN_JSON
+        SELECT jsonb_agg(s) FROM (SELECT name, avg(price) FROM t GROUP BY name) s                      ; FREE_SCALE_IN_JSON
+        SELECT floor(share * 100) FROM (SELECT price / 7 AS share FROM t) s                            ; ROUNDED_QUOTIENT
+        SELECT total::text FROM (SELECT sum(f) AS total FROM t) s                                      ; FLOAT_AS_TEXT
+        SELECT rows::text FROM (SELECT json_agg(ROW(n)) AS rows FROM t) s                              ; JSON_LINE_BREAKS
+        """)
+    void soIsOneThatArisesInASubquery(String query, @Nullable Difference expected) {
+        assertThat(differences(plan(SESSION, query)))
                 .isEqualTo(
                         expected == null ? List.of() : List.of("'v' may differ from PostgreSQL: " + expected.reason()));
     }

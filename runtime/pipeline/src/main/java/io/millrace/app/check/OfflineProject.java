@@ -57,6 +57,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.config.TableConfigOptions;
 import org.jspecify.annotations.Nullable;
@@ -387,7 +388,7 @@ public final class OfflineProject {
         }
         if (isThorough) {
             checkEditableTables(planner, planned);
-            checkUnusedViews(catalog, planned);
+            checkPlainViews(catalog, planned);
             checkFunctions(catalog, planned);
             new ProjectIndexes(catalog).warnings(served).forEach(this::addWarning);
             catalog.files().stream()
@@ -477,35 +478,45 @@ public final class OfflineProject {
                 .orElse(options.configuration());
     }
 
-    /** A syntax check does not resolve the names in a view, so one that no pipeline uses is defined in a session. */
-    private void checkUnusedViews(ProjectCatalog catalog, Set<SqlPosition> planned) {
-        List<SqlStatement> unused = catalog.pipelines().stream()
+    /**
+     * Defines plain views in a session: a syntax check does not resolve their names, and a plan has the differences from PostgreSQL only of those that
+     * it reads. Errors are ignored in a file without a pipeline, which may be a migration of a database.
+     */
+    private void checkPlainViews(ProjectCatalog catalog, Set<SqlPosition> planned) {
+        Set<SqlPosition> unchecked = catalog.pipelines().stream()
                 .flatMap(pipeline -> statements(pipeline.file()))
-                .filter(statement ->
-                        statement.kind() == StatementKind.CREATE_VIEW && !planned.contains(statement.position()))
-                .toList();
-        List<StatementNames.Mention> views = unused.stream()
-                .flatMap(statement -> StatementNames.subject(statement).stream())
-                .distinct()
+                .map(SqlStatement::position)
+                .filter(position -> !planned.contains(position))
+                .collect(Collectors.toSet());
+        List<SqlStatement> views = catalog.files().stream()
+                .flatMap(OfflineProject::statements)
+                .filter(statement -> statement.kind() == StatementKind.CREATE_VIEW
+                        && (statement.dialect() == SqlDialect.POSTGRES || unchecked.contains(statement.position())))
                 .toList();
         if (views.isEmpty()) {
             return;
         }
         SqlSession session = new SqlSession(options);
         session.know(catalog.definitions());
-        for (StatementNames.Mention view : views) {
-            Script describe =
-                    Script.of("check", "DESCRIBE " + SqlToken.quoted(view.name().text()));
-            try {
-                session.execute(describe.statements().get(0));
-            } catch (SqlError e) {
-                // An error in the DESCRIBE itself means that the name is local to its file.
-                if (!e.position().file().equals(describe.files().get(0).name())) {
-                    addError(e, view.position());
-                }
-            }
+        for (SqlStatement view : views) {
+            StatementNames.subject(view).ifPresent(name -> describe(session, name)
+                    .filter(error -> unchecked.contains(view.position()))
+                    .ifPresent(error -> addError(error, name.position())));
         }
-        unused.forEach(view -> session.differencesOf(view).forEach(this::addWarning));
+        views.forEach(view -> session.differencesOf(view).forEach(this::addWarning));
+    }
+
+    /** Returns the error in the definition of a view, if it has one. */
+    private static Optional<SqlError> describe(SqlSession session, StatementNames.Mention view) {
+        Script describe =
+                Script.of("check", "DESCRIBE " + SqlToken.quoted(view.name().text()));
+        try {
+            session.execute(describe.statements().get(0));
+            return Optional.empty();
+        } catch (SqlError e) {
+            // An error in the DESCRIBE itself means that the name is local to its file.
+            return e.position().file().equals(describe.files().get(0).name()) ? Optional.empty() : Optional.of(e);
+        }
     }
 
     /** Checks its indexes. */

@@ -56,6 +56,7 @@ public final class ViewImport {
      * @param views how many are new
      * @param skipped why a view cannot run, by its name
      * @param plain the names of the views that are computed when they are read
+     * @param sorted the names of the materialized views with an ORDER BY, which a query of them does not inherit
      * @param missing for each function that a view needs and that cannot be imported, with the reason: the names of those views
      * @param updates a sentence for each definition that the database has changed
      * @param filtered the tables whose policies a view has, by its name
@@ -67,6 +68,7 @@ public final class ViewImport {
             int views,
             Map<String, String> skipped,
             Set<String> plain,
+            List<String> sorted,
             Map<String, Set<String>> missing,
             List<String> updates,
             List<SqlWarning> warnings,
@@ -159,6 +161,7 @@ public final class ViewImport {
                 added.size(),
                 skipped,
                 trials.plain(),
+                trials.sorted(),
                 missingFunctions(),
                 updates,
                 trials.warnings(),

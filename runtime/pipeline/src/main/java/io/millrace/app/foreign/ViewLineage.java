@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Finds the inputs of a view whose filters can move above its query: filtering the view by a column gives the rows that filtering the input
@@ -33,15 +34,20 @@ final class ViewLineage {
 
     /** @param query as PostgreSQL prints it, without stars */
     static List<Input> inputs(String query) {
+        return parse(query).map(ViewLineage::inputs).orElse(List.of());
+    }
+
+    /** Empty if Millrace does not have its syntax. */
+    static Optional<Query> parse(String query) {
         try {
             return StatementParser.parse(Lexer.statement(query, 0).stream()
                                     .filter(token -> !token.is(";"))
                                     .toList())
                             instanceof Statement.Select select
-                    ? inputs(select.query())
-                    : List.of();
+                    ? Optional.of(select.query())
+                    : Optional.empty();
         } catch (Refusal e) {
-            return List.of();
+            return Optional.empty();
         }
     }
 

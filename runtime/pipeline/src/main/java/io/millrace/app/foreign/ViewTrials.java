@@ -13,6 +13,7 @@ import io.millrace.plan.Calc;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
@@ -151,6 +152,7 @@ final class ViewTrials {
     /** Returns the views that change continuously, or that may have failed because they do. */
     private Set<String> plan(Set<String> names) {
         Map<String, String> trial = new HashMap<>(files.texts());
+        trial.replaceAll((path, text) -> "\n" + text); // the line of the stamp, which the positions of warnings count
         Map<String, String> byPath = new HashMap<>();
         for (String name : names) {
             String path = plain.contains(name) ? "reader_of_" + name + ProjectFiles.ENDING : path(name);
@@ -287,6 +289,23 @@ final class ViewTrials {
 
     Set<String> plain() {
         return plain;
+    }
+
+    /** The materialized views that end with an ORDER BY. A read keeps the order of a plain view. */
+    List<String> sorted() {
+        return taken().stream()
+                .filter(view -> ViewLineage.parse(view.query())
+                        .filter(ViewTrials::isSorted)
+                        .isPresent())
+                .map(DatabaseDefinitions::nameOf)
+                .filter(name -> !plain.contains(name))
+                .toList();
+    }
+
+    private static boolean isSorted(Query query) {
+        return query instanceof Query.With with
+                ? isSorted(with.query())
+                : query instanceof Query.Sorted sorted && (!sorted.order().isEmpty() || isSorted(sorted.query()));
     }
 
     List<SqlWarning> warnings() {

@@ -18,9 +18,7 @@ public final class Arithmetic {
         Value second = operands.get(1);
         String name = NAMES.get(symbol);
         if (first.kind() == Kind.NUMERIC) {
-            if (symbol.equals("/")) {
-                casts.differences().divided(first);
-            }
+            casts.differences().computed(symbol, first, second);
             return numeric(symbol, first, second);
         }
         Type type = Type.of(first.kind());

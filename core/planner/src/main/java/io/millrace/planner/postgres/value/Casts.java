@@ -154,9 +154,12 @@ public final class Casts {
         if (type.scalar().isCollated()) { // a domain
             return exactly(value, type);
         }
-        return Collations.derived(
-                scalar.modifiers().isEmpty() && !scalar.name().equals("money") ? to(value, type) : exactly(value, type),
-                List.of(value));
+        if (scalar.modifiers().isEmpty() && !scalar.name().equals("money")) {
+            return Collations.derived(to(value, type), List.of(value));
+        }
+        Value result = exactly(value, type);
+        differences.scaled(result);
+        return Collations.derived(result, List.of(value));
     }
 
     public Value to(Value value, Kind kind) {

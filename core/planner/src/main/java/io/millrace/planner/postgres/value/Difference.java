@@ -8,6 +8,12 @@ public enum Difference {
     ONE_SCALE_AS_TEXT(
             "numerics of different scales become text, and all have the largest scale here: 0 is '0.00'. So a label, or a key such as an md5, can differ",
             "Give them one scale first, as with round(x, 2)."),
+    FREE_SCALE_IN_JSON(
+            "a numeric without a scale goes into JSON, where it has no trailing zeros here: 19.90 is 19.9. The number is equal, but the text of the document differs",
+            "Give it a scale first, as with round(x, 2)."),
+    ONE_SCALE_IN_JSON(
+            "numerics of different scales go into JSON, and all have the largest scale here: 0 is 0.00. The number is equal, but the text of the document differs",
+            "Give them one scale first, as with round(x, 2)."),
     ROUNDED_QUOTIENT(
             "a quotient is multiplied and then cut off. It has 18 places here, so the result can be less by one",
             "Multiply before you divide."),
@@ -30,8 +36,8 @@ public enum Difference {
             "xpath returns elements, whose attributes are in alphabetical order here",
             "Select text() or an attribute."),
     MONEY(
-            "money becomes text or is divided. It is a numeric here, without a currency sign, and a quotient is not cut to cents",
-            "Use to_char for its text, and trunc(x, 2) for a quotient.");
+            "money becomes text or JSON, is divided, or is multiplied by a fraction. It is a numeric here, without a currency sign, and a result keeps fractions of a cent",
+            "Use to_char for its text, and trunc(x, 2) or round(x, 2) for a result in cents.");
 
     private final String reason;
     private final String hint;

@@ -3,19 +3,23 @@ package io.millrace.planner.postgres.value;
 import static io.millrace.optimizer.logical.Scalars.children;
 import static io.millrace.optimizer.logical.Scalars.operator;
 
+import io.millrace.optimizer.logical.Column;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.planner.postgres.syntax.Span;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumMap;
-import java.util.HashSet;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import org.apache.flink.table.types.logical.DecimalType;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the {@link Difference}s of one statement while it is bound, each at its first place. */
@@ -48,16 +52,30 @@ public final class Differences {
             "regexp_split_to_table");
     private static final Set<String> FLOAT_SUMS =
             Set.of("sum", "avg", "variance", "var_samp", "var_pop", "stddev", "stddev_samp", "stddev_pop");
+    private static final Set<String> KEEPING_TRAITS =
+            Set.of("sum", "min", "max", "array_agg", "lag", "lead", "first_value", "last_value", "nth_value");
+
+    /** A property of a value that becomes a difference only in some uses. It passes to the values that are computed from it. */
+    private enum Trait {
+        /** It has one scale here, and one for each row in PostgreSQL. */
+        RESCALED,
+        QUOTIENT,
+        MULTIPLIED_QUOTIENT,
+        /** A floating-point number whose last digit can differ. */
+        INEXACT,
+        JSON_OF_ROWS,
+        MONEY
+    }
 
     private Map<Difference, Span> found = new EnumMap<>(Difference.class);
     private final Deque<Span> open = new ArrayDeque<>();
     private Span last = new Span(0, 0);
 
-    /** Expressions whose text has one scale here, and one for each row in PostgreSQL. */
-    private Set<Expression> rescaled = new HashSet<>();
+    /** The traits that the form of an expression does not show. */
+    private Map<Expression, Set<Trait>> ofExpressions = new HashMap<>();
 
-    private Set<Expression> floatSums = new HashSet<>();
-    private Set<Expression> jsonOfRows = new HashSet<>();
+    /** By the id of a column: the traits of the value that it holds. */
+    private Map<Integer, Set<Trait>> ofColumns = new HashMap<>();
 
     /** In the body of a function, the outermost call. */
     private @Nullable Span call;
@@ -66,9 +84,8 @@ public final class Differences {
     public void reportTo(Differences caller, Span place) {
         call = caller.call == null ? place : caller.call;
         found = caller.found;
-        rescaled = caller.rescaled;
-        floatSums = caller.floatSums;
-        jsonOfRows = caller.jsonOfRows;
+        ofExpressions = caller.ofExpressions;
+        ofColumns = caller.ofColumns;
     }
 
     /** Begins an expression. */
@@ -101,41 +118,73 @@ public final class Differences {
                 && !given.isNull()
                 && (given.kind() == Kind.NUMERIC ? given.type().scale() : 0)
                         < converted.type().scale()) {
-            rescaled.add(converted.expression());
+            add(converted.expression(), Set.of(Trait.RESCALED));
+        }
+    }
+
+    /** A cast has given a numeric a scale, which it then has in PostgreSQL too. */
+    void scaled(Value result) {
+        if (result.kind() == Kind.NUMERIC && !result.isConstant()) {
+            ofExpressions.put(result.expression(), isMoney(result.expression()) ? Set.of(Trait.MONEY) : Set.of());
+        }
+    }
+
+    /** A query reads a value from a column, as from that of a subquery. */
+    public void passed(Value value, Column column) {
+        inherit(column.reference(), value);
+    }
+
+    private void inherit(Expression result, Value value) {
+        Kind kind = value.type().scalar().kind();
+        if (kind == Kind.NUMERIC || kind.isFloat() || kind == Kind.JSON) {
+            add(result, traits(value.expression()));
         }
     }
 
     /** A value becomes text, or a part of a text. */
     void printed(Value value) {
-        Type scalar = value.type().scalar();
+        Kind kind = value.type().scalar().kind();
         if (value.isConstant()) {
             return;
-        } else if (scalar.kind() == Kind.NUMERIC) {
-            boolean isFree = scalar.precision() == Type.MAX_DIGITS && scalar.scale() >= Type.FREE_SCALE;
-            noteIf(isFree, Difference.FREE_SCALE_AS_TEXT);
-            noteIf(!isFree && hasPart(value.expression(), rescaled::contains), Difference.ONE_SCALE_AS_TEXT);
-            noteIf(scalar.equals(MONEY), Difference.MONEY);
-        } else if (scalar.kind().isFloat()) {
-            noteIf(
-                    hasPart(
-                            value.expression(),
-                            part -> floatSums.contains(part) || TRANSCENDENTAL.contains(kernelOf(part))),
-                    Difference.FLOAT_AS_TEXT);
-        } else if (scalar.kind() == Kind.JSON) {
-            noteIf(hasPart(value.expression(), jsonOfRows::contains), Difference.JSON_LINE_BREAKS);
+        } else if (kind == Kind.NUMERIC) {
+            written(value, Difference.FREE_SCALE_AS_TEXT, Difference.ONE_SCALE_AS_TEXT);
+        } else if (kind.isFloat()) {
+            noteIf(has(value, Trait.INEXACT), Difference.FLOAT_AS_TEXT);
+        } else if (kind == Kind.JSON) {
+            noteIf(has(value, Trait.JSON_OF_ROWS), Difference.JSON_LINE_BREAKS);
         }
     }
 
-    void divided(Value dividend) {
-        noteIf(dividend.type().equals(MONEY), Difference.MONEY);
+    /** A value becomes JSON, or a part of a document. */
+    public void inJson(Value value) {
+        if (!value.isConstant() && value.type().scalar().kind() == Kind.NUMERIC) {
+            written(value, Difference.FREE_SCALE_IN_JSON, Difference.ONE_SCALE_IN_JSON);
+        }
+    }
+
+    private void written(Value numeric, Difference withoutScale, Difference withSeveralScales) {
+        Type scalar = numeric.type().scalar();
+        if (scalar.precision() == Type.MAX_DIGITS && scalar.scale() >= Type.FREE_SCALE) {
+            note(withoutScale);
+        } else {
+            noteIf(has(numeric, Trait.RESCALED), withSeveralScales);
+            noteIf(has(numeric, Trait.MONEY), Difference.MONEY);
+        }
+    }
+
+    /** An operator on two numerics. */
+    void computed(String symbol, Value left, Value right) {
+        if (symbol.equals("/")) {
+            noteIf(has(left, Trait.MONEY), Difference.MONEY);
+        } else if (symbol.equals("*") && left.type().scale() > 0 && right.type().scale() > 0) {
+            noteIf(has(left, Trait.MONEY) || has(right, Trait.MONEY), Difference.MONEY);
+        }
     }
 
     /** The call of a scalar function, or of one that returns rows. */
     public void called(String function, List<Value> arguments) {
         if (CUTTING.contains(function) && !arguments.isEmpty()) {
-            noteIf(
-                    hasPart(arguments.get(0).expression(), Differences::multipliesQuotient),
-                    Difference.ROUNDED_QUOTIENT);
+            noteIf(has(arguments.get(0), Trait.MULTIPLIED_QUOTIENT), Difference.ROUNDED_QUOTIENT);
         } else if (EXTRACTING.contains(function)
                 && arguments.size() > 1
                 && arguments.get(1).value() instanceof String pattern) {
@@ -148,32 +197,67 @@ public final class Differences {
         }
     }
 
-    /** The call of an aggregate function. */
+    /** The call of an aggregate or window function. */
     public void aggregated(String function, List<Value> arguments, Value result) {
         if (arguments.isEmpty()) {
             return;
         }
         Value value = arguments.get(0);
+        if (KEEPING_TRAITS.contains(function)) {
+            inherit(result.expression(), value);
+        }
         if (FLOAT_SUMS.contains(function) && value.kind().isFloat()) {
-            floatSums.add(result.expression());
+            add(result.expression(), Set.of(Trait.INEXACT));
         } else if (FLOAT_SUMS.contains(function) && !function.equals("sum") && !function.equals("avg")) {
             noteIf(value.type().equals(Type.NUMERIC), Difference.LARGE_VARIANCE);
         } else if (function.equals("json_agg") && (value.kind() == Kind.JSON || value.kind() == Kind.ARRAY)) {
-            jsonOfRows.add(result.expression()); // a row arrives as json
+            add(result.expression(), Set.of(Trait.JSON_OF_ROWS)); // a row arrives as json
         }
     }
 
-    private static boolean multipliesQuotient(Expression value) {
-        return (operator(value).equals("*") || kernelOf(value).equals("numericMultiply"))
-                && hasPart(value, part -> kernelOf(part).equals("numericDivide"));
+    private boolean has(Value value, Trait trait) {
+        return traits(value.expression()).contains(trait);
+    }
+
+    private void add(Expression value, Set<Trait> further) {
+        Set<Trait> all = traits(value);
+        if (all.addAll(further)) {
+            if (value instanceof InputReference column) {
+                ofColumns.put(column.index(), all);
+            } else {
+                ofExpressions.put(value, all);
+            }
+        }
     }
 
     /** It looks neither into conditions, nor below a function that rounds. */
-    private static boolean hasPart(Expression value, Predicate<Expression> test) {
-        return test.test(value)
-                || (!FIXING_SCALE.contains(kernelOf(value))
-                        && Type.of(value.type()).kind() != Kind.BOOL
-                        && children(value).stream().anyMatch(part -> hasPart(part, test)));
+    private Set<Trait> traits(Expression value) {
+        Set<Trait> all = EnumSet.noneOf(Trait.class);
+        Set<Trait> known =
+                value instanceof InputReference column ? ofColumns.get(column.index()) : ofExpressions.get(value);
+        String kernel = kernelOf(value);
+        if (known != null) {
+            all.addAll(known);
+        } else if (value instanceof InputReference && isMoney(value)) {
+            all.add(Trait.MONEY);
+        } else if (!FIXING_SCALE.contains(kernel) && !value.type().is(LogicalTypeRoot.BOOLEAN)) {
+            children(value).forEach(part -> all.addAll(traits(part)));
+            if (TRANSCENDENTAL.contains(kernel)) {
+                all.add(Trait.INEXACT);
+            } else if (kernel.equals("numericDivide")) {
+                all.add(Trait.QUOTIENT);
+            } else if (all.contains(Trait.QUOTIENT)
+                    && (operator(value).equals("*") || kernel.equals("numericMultiply"))) {
+                all.add(Trait.MULTIPLIED_QUOTIENT);
+            }
+        }
+        return all;
+    }
+
+    private static boolean isMoney(Expression value) {
+        return value.type() instanceof DecimalType decimal
+                && decimal.getPrecision() == MONEY.precision()
+                && decimal.getScale() == MONEY.scale();
     }
 
     /** Empty unless it calls one. */

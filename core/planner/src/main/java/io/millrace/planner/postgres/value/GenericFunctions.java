@@ -192,6 +192,7 @@ public final class GenericFunctions {
     /** The JSON text of a value. */
     public Value json(Value given) {
         Value value = casts.resolved(given);
+        casts.differences().inJson(value);
         return Matrices.isMatrix(value)
                 ? Matrices.text(casts, value, true)
                 : kernel("toJson", Type.TEXT, value, jsonCode(value.type()), casts.zoneFor(value.type()));
