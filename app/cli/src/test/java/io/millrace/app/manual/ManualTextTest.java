@@ -206,8 +206,9 @@ class ManualTextTest {
     /** {@link ManualExamplesTest} checks the other direction, by running the examples. */
     @Test
     void everyBuiltInFunctionIsInTheReference() {
-        Set<String> documented =
-                found("(\\w+)", String.join(" ", Page.read(Page.FLINK_DIALECT).spans()));
+        String page = Page.read(Page.FLINK_DIALECT).text();
+        Page functions = new Page(Page.FLINK_DIALECT, page.substring(page.indexOf("\n## Functions")));
+        Set<String> documented = found("(\\w+)", String.join(" ", functions.spans()));
         assertThat(BuiltInFunctionDefinitions.getDefinitions().stream()
                         .filter(function -> !function.isInternal() && function.getKind() != FunctionKind.OTHER)
                         .map(BuiltInFunctionDefinition::getSqlName)
