@@ -2,52 +2,53 @@
 --
 --   Order (Java, made-up orders) → orders → Payment (Node.js, payment/service.js) → payments → Notification (this file) → notifications
 
+SET 'table.sql-dialect' = 'postgres';
 SET 'table.exec.state.ttl' = '7 d';
 
 CREATE TABLE orders (
-  order_id BIGINT NOT NULL,
-  customer STRING,
-  cents    BIGINT,
-  card_expired BOOLEAN,
-  arrived AS PROCTIME()
+  order_id bigint NOT NULL,
+  customer text,
+  cents    bigint,
+  card_expired boolean,
+  arrived AS proctime()
 ) WITH (
-  'connector' = 'kafka', 'topic' = 'orders', 'format' = 'json', 'properties.bootstrap.servers' = '${BROKER:-localhost:9092}',
-  'scan.startup.mode' = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
+  connector = 'kafka', topic = 'orders', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
+  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
 );
 
 CREATE TABLE payments (
-  order_id BIGINT NOT NULL,
-  outcome  STRING,
-  reason   STRING,
-  arrived AS PROCTIME()
+  order_id bigint NOT NULL,
+  outcome  text,
+  reason   text,
+  arrived AS proctime()
 ) WITH (
-  'connector' = 'kafka', 'topic' = 'payments', 'format' = 'json', 'properties.bootstrap.servers' = '${BROKER:-localhost:9092}',
-  'scan.startup.mode' = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
+  connector = 'kafka', topic = 'payments', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
+  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
 );
 
-CREATE TABLE notifications (order_id BIGINT, recipient STRING, text STRING) WITH (
-  'connector' = 'kafka', 'topic' = 'notifications', 'format' = 'json', 'properties.bootstrap.servers' = '${BROKER:-localhost:9092}'
+CREATE TABLE notifications (order_id bigint, recipient text, text text) WITH (
+  connector = 'kafka', topic = 'notifications', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}'
 );
 
 -- Services deliver at least once. The first event of an order counts, so nobody is told twice.
 CREATE VIEW placed AS
-SELECT order_id, customer, CAST(cents / 100.0 AS DECIMAL(12, 2)) AS amount FROM orders
-QUALIFY ROW_NUMBER() OVER (PARTITION BY order_id ORDER BY arrived) = 1;
+SELECT DISTINCT ON (order_id) order_id, customer, (cents / 100.0)::numeric(12, 2) AS amount
+FROM orders ORDER BY order_id, arrived;
 
 CREATE VIEW settled AS
-SELECT order_id, outcome, reason FROM payments
-QUALIFY ROW_NUMBER() OVER (PARTITION BY order_id ORDER BY arrived) = 1;
+SELECT DISTINCT ON (order_id) order_id, outcome, reason
+FROM payments ORDER BY order_id, arrived;
 
 INSERT INTO notifications
 SELECT o.order_id, customer,
-       CASE outcome WHEN 'paid' THEN 'Thank you, we have received ' || CAST(amount AS STRING) || ' EUR.'
+       CASE outcome WHEN 'paid' THEN 'Thank you, we have received ' || amount::text || ' EUR.'
                     ELSE 'Your payment was declined: ' || reason || '.' END
 FROM placed AS o JOIN settled AS p ON p.order_id = o.order_id;
 
--- Orders wait while the payment service is away, and go on when it is back.
+-- Orders wait while the payment service is away, and resume when it is back.
 CREATE VIEW states AS
-SELECT o.order_id, customer, amount, COALESCE(outcome, 'waiting') AS status, reason
+SELECT o.order_id, customer, amount, coalesce(outcome, 'waiting') AS status, reason
 FROM placed AS o LEFT JOIN settled AS p ON p.order_id = o.order_id;
 
-CREATE TABLE order_status AS SELECT * FROM states;
-CREATE TABLE order_totals AS SELECT status, COUNT(*) AS orders, SUM(amount) AS amount FROM states GROUP BY status;
+CREATE MATERIALIZED VIEW order_status AS SELECT * FROM states;
+CREATE MATERIALIZED VIEW order_totals AS SELECT status, count(*) AS orders, sum(amount) AS amount FROM states GROUP BY status;

@@ -1,36 +1,38 @@
 -- Three pages for each visitor, from their last clicks and where others went from there: millrace demo recommendations
 
+SET 'table.sql-dialect' = 'postgres';
+
 CREATE TABLE clicks (
-  visitor    INT NOT NULL,
-  page       STRING NOT NULL,
-  clicked_at TIMESTAMP(3),
-  arrived AS PROCTIME()
+  visitor    int NOT NULL,
+  page       text NOT NULL,
+  clicked_at timestamp(3),
+  arrived AS proctime()
 ) WITH (
-  'connector' = 'kafka', 'topic' = 'clicks', 'format' = 'json', 'properties.bootstrap.servers' = '${BROKER:-localhost:9092}',
-  'scan.startup.mode' = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
+  connector = 'kafka', topic = 'clicks', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
+  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
 );
 
 CREATE VIEW steps AS
-SELECT visitor, page, clicked_at, arrived, LAG(page) OVER visit AS page_before, LAG(clicked_at) OVER visit AS clicked_before
+SELECT visitor, page, clicked_at, arrived, lag(page) OVER visit AS page_before, lag(clicked_at) OVER visit AS clicked_before
 FROM clicks
 WINDOW visit AS (PARTITION BY visitor ORDER BY arrived);
 
 -- What is learned from everybody: the five pages that most often follow each page within half an hour.
 CREATE VIEW followers AS
 SELECT * FROM (
-  SELECT *, ROW_NUMBER() OVER (PARTITION BY page ORDER BY times DESC, next_page) AS place
+  SELECT *, row_number() OVER (PARTITION BY page ORDER BY times DESC, next_page) AS place
   FROM (
-    SELECT page_before AS page, page AS next_page, COUNT(*) AS times
+    SELECT page_before AS page, page AS next_page, count(*) AS times
     FROM steps
-    WHERE page <> page_before AND clicked_at <= clicked_before + INTERVAL '30' MINUTE
-    GROUP BY page_before, page))
+    WHERE page <> page_before AND clicked_at <= clicked_before + interval '30 minutes'
+    GROUP BY page_before, page) AS pairs) AS ranked
 WHERE place <= 5;
 
-CREATE TABLE next_pages AS SELECT page, place, next_page, times FROM followers;
+CREATE MATERIALIZED VIEW next_pages AS SELECT page, place, next_page, times FROM followers;
 
 CREATE VIEW last_clicks AS
-SELECT visitor, page, page_before FROM steps
-QUALIFY ROW_NUMBER() OVER (PARTITION BY visitor ORDER BY arrived DESC) = 1;
+SELECT DISTINCT ON (visitor) visitor, page, page_before
+FROM steps ORDER BY visitor, arrived DESC;
 
 -- The last page has three votes, the one before it has one. Neither is recommended again.
 CREATE VIEW votes AS
@@ -40,8 +42,8 @@ UNION ALL
 SELECT visitor, next_page, 6 - place
 FROM last_clicks AS l JOIN followers AS f ON f.page = l.page_before WHERE next_page <> l.page;
 
-CREATE TABLE recommendations AS
+CREATE MATERIALIZED VIEW recommendations AS
 SELECT visitor, place, page, points FROM (
-  SELECT *, ROW_NUMBER() OVER (PARTITION BY visitor ORDER BY points DESC, page) AS place
-  FROM (SELECT visitor, next_page AS page, SUM(points) AS points FROM votes GROUP BY visitor, next_page))
+  SELECT *, row_number() OVER (PARTITION BY visitor ORDER BY points DESC, page) AS place
+  FROM (SELECT visitor, next_page AS page, sum(points)::bigint AS points FROM votes GROUP BY visitor, next_page) AS totals) AS ranked
 WHERE place <= 3;

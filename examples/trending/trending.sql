@@ -2,39 +2,41 @@
 --
 -- The data, tweets about ten companies in each five minutes, is in ../sensors/nab/realTweets; its licence is in ../sensors.
 
+SET 'table.sql-dialect' = 'postgres';
+
 CREATE TABLE mentions (
-  topic      STRING NOT NULL,
-  tweets     BIGINT,
-  counted_at TIMESTAMP(3),
-  WATERMARK FOR counted_at AS counted_at - INTERVAL '1' MINUTE
+  topic      text NOT NULL,
+  tweets     bigint,
+  counted_at timestamp(3),
+  WATERMARK FOR counted_at AS counted_at - interval '1 minute'
 ) WITH (
-  'connector' = 'kafka', 'topic' = 'mentions', 'format' = 'json', 'properties.bootstrap.servers' = '${BROKER:-localhost:9092}',
-  'scan.startup.mode' = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
+  connector = 'kafka', topic = 'mentions', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
+  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
 );
 
 CREATE VIEW hourly AS
-SELECT topic, window_start, window_time, SUM(tweets) AS tweets
-FROM TUMBLE(TABLE mentions, DESCRIPTOR(counted_at), INTERVAL '1' HOUR)
+SELECT topic, window_start, window_time, sum(tweets)::bigint AS tweets
+FROM TUMBLE(mentions, counted_at, interval '1 hour')
 GROUP BY topic, window_start, window_end, window_time;
 
 -- Each hour against the mean of the 24 before it. 50 is added to both, so that three tweets after one are no trend.
 CREATE VIEW lifts AS
 SELECT window_start AS hour_start, topic, tweets, (total - tweets) / 24 AS usual,
-       CAST(tweets + 50 AS DOUBLE) / ((total - tweets) / 24 + 50) AS lift
+       (tweets + 50)::float8 / ((total - tweets) / 24 + 50) AS lift
 FROM (
-  SELECT topic, window_start, tweets, SUM(tweets) OVER last_day AS total, COUNT(*) OVER last_day AS hours_seen
+  SELECT topic, window_start, tweets, (sum(tweets) OVER last_day)::bigint AS total, count(*) OVER last_day AS hours_seen
   FROM hourly
-  WINDOW last_day AS (PARTITION BY topic ORDER BY window_time RANGE INTERVAL '24' HOUR PRECEDING))
+  WINDOW last_day AS (PARTITION BY topic ORDER BY window_time RANGE interval '24 hours' PRECEDING)) AS days
 WHERE hours_seen = 25;
 
-CREATE TABLE trending_topics AS
-SELECT hour_start, place, topic, tweets, usual, ROUND(lift, 2) AS lift
-FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY hour_start ORDER BY lift DESC, topic) AS place FROM lifts)
+CREATE MATERIALIZED VIEW trending_topics AS
+SELECT hour_start, place, topic, tweets, usual, round(lift::numeric, 2)::float8 AS lift
+FROM (SELECT *, row_number() OVER (PARTITION BY hour_start ORDER BY lift DESC NULLS LAST, topic) AS place FROM lifts) AS ranked
 WHERE place <= 3;
 
-CREATE TABLE bursts WITH (
-  'alert' = 'true',
-  'alert.title' = '{{topic}} is mentioned far more than usual',
-  'alert.text' = 'It had {{tweets}} tweets in the hour from {{hour_start}}, against {{usual}} in an average hour.'
+CREATE MATERIALIZED VIEW bursts WITH (
+  alert = 'true',
+  alert.title = '{{topic}} is mentioned far more than usual',
+  alert.text = 'It had {{tweets}} tweets in the hour from {{hour_start}}, against {{usual}} in an average hour.'
 ) AS
 SELECT topic, hour_start, tweets, usual FROM lifts WHERE lift >= 5;

@@ -9,7 +9,7 @@ panels:
     type: number
     width: 6
     unit: km/h
-    sql: SELECT round(avg(kmh), 1) FROM moving_buses
+    sql: SELECT round(avg(kmh)::numeric, 1) FROM moving_buses
   - title: Slowest routes
     type: bar
     unit: km/h

@@ -1,10 +1,12 @@
 -- A till that knows no vouchers.
-CREATE TABLE sales (id BIGINT, country STRING, amount DECIMAL(10, 2)) WITH (
-  'connector' = 'kafka',
-  'topic' = 'sales',
-  'properties.bootstrap.servers' = '${BROKER}',
-  'format' = 'avro-confluent',
-  'avro-confluent.url' = '${REGISTRY}'
+SET 'table.sql-dialect' = 'postgres';
+
+CREATE TABLE sales (id bigint, country text, amount numeric(10, 2)) WITH (
+  connector = 'kafka',
+  topic = 'sales',
+  properties.bootstrap.servers = '${BROKER}',
+  format = 'avro-confluent',
+  avro-confluent.url = '${REGISTRY}'
 );
 
 INSERT INTO sales VALUES

@@ -1,10 +1,12 @@
 -- One that counts in floating point. The registry refuses it: nobody could add its sales to the others.
-CREATE TABLE sales (id BIGINT, country STRING, amount DOUBLE) WITH (
-  'connector' = 'kafka',
-  'topic' = 'sales',
-  'properties.bootstrap.servers' = '${BROKER}',
-  'format' = 'avro-confluent',
-  'avro-confluent.url' = '${REGISTRY}'
+SET 'table.sql-dialect' = 'postgres';
+
+CREATE TABLE sales (id bigint, country text, amount float8) WITH (
+  connector = 'kafka',
+  topic = 'sales',
+  properties.bootstrap.servers = '${BROKER}',
+  format = 'avro-confluent',
+  avro-confluent.url = '${REGISTRY}'
 );
 
 INSERT INTO sales VALUES

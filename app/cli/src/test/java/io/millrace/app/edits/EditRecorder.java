@@ -151,9 +151,7 @@ final class EditRecorder {
     }
 
     static String withOtherOptions(String sql) {
-        return sql.replace(
-                        "'properties.bootstrap.servers'",
-                        "'properties.max.poll.records' = '77', 'properties.bootstrap.servers'")
+        return sql.replaceAll("'?properties\\.bootstrap\\.servers", "'properties.max.poll.records' = '77', $0")
                 .replace("'password' = 'first'", "'password' = 'second'");
     }
 
