@@ -532,7 +532,8 @@ ts - ts2 < interval '5 years'
 span::interval >= interval '1 day'
 span::interval = '24 hours'
 age(ts, ts2)::text
-age(tz, tz2)::text
+-- In the hour that repeats, the local times can be in the other order than the instants; docs/reference/sql.md lists that difference.
+CASE WHEN (tz < tz2) = (tz::timestamp < tz2::timestamp) THEN age(tz, tz2)::text END
 extract(year FROM age(d::timestamp, e::timestamp))
 (span::interval * n)::text
 (span::interval / k)::text

@@ -201,12 +201,13 @@ class PostgresFunctionsTest {
         assertThat(Binder.functionNames())
                 .filteredOn(name ->
                         !Pattern.compile("(?i)\\b" + name + "\\(").matcher(all).find())
-                .as("the functions that PostgreSQL lacks, and the clocks")
+                .as("the functions that PostgreSQL lacks without an extension, and the clocks")
                 .containsExactly(
                         "approx_count_distinct",
                         "current_date",
                         "current_timestamp",
                         "dateadd",
+                        "intset",
                         "localtimestamp",
                         "now",
                         "proctime");
@@ -251,7 +252,7 @@ class PostgresFunctionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void allAgreeOnThePort(boolean isDirect) throws Exception {
-        try (PostgresPort port = new PostgresPort()) {
+        try (PostgresPort port = PostgresPort.withoutSqlFunctions()) {
             port.load(data(1));
             port.setZone("Europe/Berlin");
             for (String expression : expressions()) {

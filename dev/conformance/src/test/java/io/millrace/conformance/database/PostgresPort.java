@@ -62,7 +62,16 @@ final class PostgresPort implements AutoCloseable {
 
     /** @param locale see {@link PostgresTables#types} */
     PostgresPort(String locale) throws SQLException {
-        definitions = definitions(locale);
+        this(definitions(locale, PostgresTables.FUNCTIONS));
+    }
+
+    /** For tests of built-in functions, which those of {@link PostgresTables#FUNCTIONS} overload. */
+    static PostgresPort withoutSqlFunctions() throws SQLException {
+        return new PostgresPort(definitions("", List.of()));
+    }
+
+    private PostgresPort(ReadDefinitions definitions) throws SQLException {
+        this.definitions = definitions;
         endpoint = SqlEndpoint.open(HttpAddress.onThisMachine(0), tables, new Project(definitions));
         tables.setTypes(new ColumnTypes(ClientTypes.POSTGRES, ColumnTypes.DEFAULT.labels()));
         client = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + endpoint.port() + "/millrace?user=test");
@@ -71,14 +80,13 @@ final class PostgresPort implements AutoCloseable {
         }
     }
 
-    private static ReadDefinitions definitions(String locale) {
+    private static ReadDefinitions definitions(String locale, List<String> functions) {
         Definitions all = new Definitions();
         all.add(
                 Script.read(
                         List.of(new SqlFile(
                                 "types",
-                                String.join(";", PostgresTables.types(locale)) + ";"
-                                        + String.join(";", PostgresTables.FUNCTIONS))),
+                                String.join(";", PostgresTables.types(locale)) + ";" + String.join(";", functions))),
                         SqlDialect.POSTGRES.asVariables()),
                 true);
         return new ProjectDefinitions(all, Set.of());
