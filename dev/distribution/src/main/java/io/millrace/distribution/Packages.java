@@ -2,9 +2,7 @@ package io.millrace.distribution;
 
 import io.millrace.base.FileTrees;
 import io.millrace.base.Json;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -18,16 +16,11 @@ import java.util.stream.Stream;
 
 /** Makes all packages of what the module {@code app} has built. */
 public final class Packages {
-    private static final int SHARED = 01777;
-    private static final int PRIVATE = 0755;
-
     private final Path root;
     private final String version;
     private final Path target;
     /** What packages have beside the program. */
     private final Path files;
-
-    private final CompressedFiles contents = new CompressedFiles();
 
     private Packages(Path root, String version) {
         this.root = root;
@@ -51,10 +44,8 @@ public final class Packages {
         ProgramLibraries.prepare(app.resolve("lib"), DependencyGraph.read(app.resolve("dependencies.json")), lib);
         List<PackedFile> program = program(lib);
         List<Component> jars = jarComponents(app, flinkVersion).of(program);
-        contents.prepare(program);
         RuntimeImage runtime = linking.join();
         List<PackedFile> java = runtime.files();
-        contents.prepare(java);
         List<Component> jarsAndJava = concat(jars, List.of(SystemComponents.javaRuntime(runtime)));
 
         String name = "millrace-" + version;
@@ -62,8 +53,7 @@ public final class Packages {
                 () -> archive(program, jars, name, name + ".tar.gz"),
                 () -> archive(
                         concat(program, java), jarsAndJava, name, name + "-" + RuntimeImage.platform() + ".tar.gz"),
-                () -> new DebianPackage(contents, files.resolve("debian"), target)
-                        .make(concat(program, inventory(DebianPackage.fileName(version), jars)), version)));
+                () -> debianPackage(program, jars)));
         if (RuntimeImage.platform().startsWith("linux")) { // it takes the C library of this machine
             packages.add(() -> image(program, jarsAndJava, runtime));
         }
@@ -143,44 +133,37 @@ public final class Packages {
     private Path archive(List<PackedFile> packed, List<Component> components, String folder, String name)
             throws IOException {
         Path file = target.resolve(name);
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
-            TarArchive tar = new TarArchive(contents, out);
-            tar.add(concat(packed, inventory(name, components)).stream()
-                    .map(one -> one.in(folder))
-                    .toList());
-            tar.finish();
-        }
+        Archive.write(file, in(folder, concat(packed, inventory(name, components))));
+        return file;
+    }
+
+    private Path debianPackage(List<PackedFile> program, List<Component> components) throws IOException {
+        String name = DebianPackage.fileName(version);
+        Path file = target.resolve(name);
+        DebianPackage.write(file, concat(program, inventory(name, components)), files.resolve("debian"), version);
         return file;
     }
 
     /** In layers, with what changes seldom first. */
     private Path image(List<PackedFile> program, List<Component> components, RuntimeImage runtime) throws IOException {
         String home = "opt/millrace";
-        List<PackedFile> system =
-                new ArrayList<>(new ImageSystem(files.resolve("image"), target).files(runtime, root.resolve("app")));
+        List<PackedFile> system = new ImageSystem(files.resolve("image"), target).files(runtime, root.resolve("app"));
         String name = "millrace-" + version + "-image.tar";
         List<PackedFile> inventory = inventory(name, concat(components, SystemComponents.libraries(system)));
-        runtime.files().forEach(file -> system.add(file.in(home)));
         Predicate<PackedFile> isOurs =
                 file -> !file.name().startsWith("app/lib/") || file.name().contains("/millrace-");
-
-        OciImage image = new OciImage(contents, target.resolve("image"));
-        image.addLayer(tar -> {
-            tar.add(system);
-            tar.addFolder("tmp", SHARED, 0);
-            tar.addFolder("data", PRIVATE, OciImage.USER);
-        });
-        image.addLayer(tar -> tar.add(program.stream()
-                .filter(isOurs.negate())
-                .map(file -> file.in(home))
-                .toList()));
-        image.addLayer(tar -> tar.add(concat(program, inventory).stream()
-                .filter(isOurs)
-                .map(file -> file.in(home))
-                .toList()));
+        List<PackedFile> libraries = program.stream().filter(isOurs.negate()).toList();
+        List<PackedFile> ours = concat(program.stream().filter(isOurs).toList(), inventory);
         Path file = target.resolve(name);
-        image.write(file, "millrace:" + version);
+        ContainerImage.write(
+                file,
+                "millrace:" + version,
+                List.of(concat(system, in(home, runtime.files())), in(home, libraries), in(home, ours)));
         return file;
+    }
+
+    private static List<PackedFile> in(String folder, List<PackedFile> files) {
+        return files.stream().map(file -> file.in(folder)).toList();
     }
 
     private static void say(Path file) {

@@ -3,6 +3,7 @@ package io.millrace.distribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,8 +13,15 @@ import java.util.stream.Stream;
  * @param name with folders, as in {@code app/lib/x.jar}
  */
 record PackedFile(String name, Path source, boolean isExecutable) {
+    /** The modification time of all files, so that the same contents give the same package. */
+    static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
+
     PackedFile(String name, Path source) {
         this(name, source, Files.isExecutable(source));
+    }
+
+    int mode() {
+        return isExecutable ? 0755 : 0644;
     }
 
     PackedFile in(String folder) {

@@ -121,8 +121,7 @@ class PackageContentsIT {
             ArchiveInputStream<?> outer =
                     file.toString().endsWith(".deb") ? new ArArchiveInputStream(in) : new TarArchiveInputStream(in);
             for (ArchiveEntry entry = outer.getNextEntry(); entry != null; entry = outer.getNextEntry()) {
-                boolean isLayer = entry.getName().startsWith("blobs/") && entry.getSize() > 100_000;
-                if (isLayer || entry.getName().equals("data.tar.gz")) {
+                if (entry.getName().endsWith(".tar.gz") && !entry.getName().equals("control.tar.gz")) {
                     readFiles(outer);
                 }
             }
@@ -130,14 +129,7 @@ class PackageContentsIT {
     }
 
     private void readFiles(InputStream compressed) throws Exception {
-        // Before JDK 23, GZIPInputStream looks for a further member only if bytes are available.
-        InputStream members = new BufferedInputStream(compressed) {
-            @Override
-            public int available() {
-                return 1;
-            }
-        };
-        TarArchiveInputStream tar = new TarArchiveInputStream(new GZIPInputStream(members, 1 << 16));
+        TarArchiveInputStream tar = new TarArchiveInputStream(new GZIPInputStream(compressed, 1 << 16));
         for (ArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
             String name = HOME.matcher(entry.getName()).find()
                     ? HOME.matcher(entry.getName()).replaceFirst("")
