@@ -1,6 +1,7 @@
 package io.millrace.serve;
 
 import io.millrace.serve.pipeline.CpuMeter;
+import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.Edge;
 import io.millrace.serve.pipeline.PipelineStatus.Kind;
@@ -30,6 +31,28 @@ final class LargeProject {
                 .boxed()
                 .flatMap(n -> List.of(status("stage_" + n, "events"), status("mart_" + n, "stage_" + n)).stream())
                 .toList();
+    }
+
+    /** The first load of a database: one view waits for a copy, one reads it, one waits for that one, and one has lost its broker. */
+    List<PipelineStatus> loading() {
+        long nowMillis = System.currentTimeMillis();
+        long beganMillis = nowMillis - 42_000;
+        Freshness working = Freshness.of(beganMillis, null, Freshness.TOLERANCE_MILLIS, nowMillis);
+        Freshness stalled = Freshness.of(beganMillis, beganMillis, Freshness.TOLERANCE_MILLIS, nowMillis);
+        return List.of(
+                PipelineStatus.notStarted("copied").withNote("Table items is being copied."),
+                status("ranks", "sales")
+                        .catchingUp(true)
+                        .withProgress(true, stalled)
+                        .withNote("Waiting for pipeline sales to run."),
+                status("sales", "orders")
+                        .catchingUp(true)
+                        .withProgress(true, working)
+                        .withNote("Loading: 10 of 90 rows."),
+                status("visits", "clicks")
+                        .catchingUp(true)
+                        .withProgress(true, stalled)
+                        .withNote("Waiting for Kafka."));
     }
 
     private PipelineStatus status(String name, String input) {
@@ -98,6 +121,34 @@ final class LargeProject {
             edges.add(new ProjectOutline.Edge("clean_" + n, "mart_" + n));
         }
         return new ProjectOutline(nodes, edges);
+    }
+
+    /**
+     * 101 relations as an import writes them, with all views in one folder. Each subject has three tables, twelve views of those, and five views of
+     * views. Every third view also reads {@code users}.
+     */
+    static ProjectOutline imported(boolean hasSchemas) {
+        StringBuilder lines = new StringBuilder();
+        for (String subject : List.of("bills", "orders", "parcels", "tickets", "visits")) {
+            String name = hasSchemas ? subject + "." + subject : subject;
+            for (int n = 0; n < 12; n++) {
+                lines.append(name + "_" + n + ": " + name + " " + name + (n % 2 == 0 ? "_kinds" : "_notes"))
+                        .append(n % 3 == 0 ? " users\n" : "\n");
+            }
+            for (int n = 0; n < 5; n++) {
+                lines.append(name + "_report_" + n + ": " + name + "_" + n + " " + name + "_" + (n + 5) + "\n");
+            }
+        }
+        ProjectOutline flat = outline(lines.toString());
+        return new ProjectOutline(
+                flat.nodes().stream()
+                        .map(node -> node(
+                                node.name(),
+                                node.kind(),
+                                node.name().equals("orders_3") ? "stage_7" : "stage_0",
+                                node.kind() == ProjectOutline.Kind.SOURCE ? "" : "views"))
+                        .toList(),
+                flat.edges());
     }
 
     /** Each line is a table and its inputs. What has no line is a source. */

@@ -260,7 +260,64 @@ class PageTest {
         browser.evaluate("location.hash = 'pipeline=stage_7'");
         startsWith("#graph .node-name", "events join on id stage_7");
         startsWith("#pipelines .pipeline-name", "stage_7");
+        shows("2 of 200 pipelines", "#glance-behind");
+        startsWith("#glance-behind li > *", "stage_9 failed The disk is gone. stage_7 5M rows Behind its input.");
+        startsWith("#glance-cpu li a", "stage_7 mart_5");
         noTableIsCutOff("overview");
+        noComplaints();
+    }
+
+    @Test
+    void aFirstLoadShowsItsProgressAndIsNoProblem() throws Exception {
+        statuses = new LargeProject()::loading;
+        browser.open(server.url() + "/");
+        shows("4 of 4 pipelines", "#glance-behind");
+        assertThat(texts("#glance-behind li > *"))
+                .isEqualTo(
+                        "visits stalled Waiting for Kafka. sales 42 s Loading: 10 of 90 rows. copied starting Table items is being copied.");
+        assertThat(texts("#problems strong")).isEqualTo("visits is stalled");
+        browser.evaluate("location.hash = 'view=pipelines'");
+        startsWith("#pipeline-list .pill", "stalled starting pending loading");
+        shows("Table items is being copied.", "#pipeline-list");
+        noComplaints();
+    }
+
+    @Test
+    void anImportedDatabaseIsGroupedByLineageOrSchema() throws Exception {
+        statuses = new LargeProject()::statuses;
+        server.measureCpu(LargeProject::cpuNanos);
+        ProjectOutline oneSchema = LargeProject.imported(false);
+        server.showProject(new ShownProject(null, () -> oneSchema, ShownProject.Writers.NOBODY));
+        browser.open(server.url() + "/#view=project");
+        String boxes = "#project-graph .node-name";
+        shows("101 relations", "#view");
+        for (String subject : List.of("bills", "orders", "parcels", "tickets", "visits")) {
+            assertThat(texts(boxes))
+                    .contains(subject + " + ", "Around " + subject + " (12)", "Around " + subject + " (5)");
+        }
+        String behind = "#project-graph [data-tone=warn]";
+        shows("% CPU", behind + " .cost");
+        assertThat(texts(behind + " :is(.node-name, .node-detail:nth-of-type(2))"))
+                .isEqualTo("Around orders (12) 1 behind Around orders (5) 1 behind");
+        startsWith("#project-list a", "orders_3 orders_report_3");
+        noTableIsCutOff("families");
+        browser.evaluate("document.querySelector('" + behind + "').dispatchEvent(new Event('click'))");
+        shows("Around orders", "#view h2:not(#changes h2)");
+        startsWith(behind + " .node-name", "orders_3 orders_report_3");
+        assertThat(texts(boxes).split(" ", -1)).hasSize(21).allMatch(name -> name.matches("orders.*|users"));
+
+        ProjectOutline schemas = LargeProject.imported(true);
+        server.showProject(new ShownProject(null, () -> schemas, ShownProject.Writers.NOBODY));
+        browser.evaluate("location.hash = 'view=project'");
+        startsWith(boxes, "bills sources (3) bills (17) orders sources (3) orders (17)");
+        browser.evaluate("document.querySelector('#project-graph .node').dispatchEvent(new Event('click'))");
+        shows("Schema bills", "#view");
+        assertThat(texts(boxes).split(" ", -1)).hasSize(20).allMatch(name -> name.startsWith("bills."));
+        browser.evaluate("location.hash = 'view=project'");
+        shows("101 relations", "#view");
+        browser.evaluate(
+                "Object.assign(document.querySelector('[name=by]'), {value: 'folder'}).dispatchEvent(new Event('change'))");
+        startsWith(boxes, "Top folder views/");
         noComplaints();
     }
 

@@ -13,7 +13,7 @@ const NARROW_BOX = { width: 138, height: 62, gap: 42, space: 18, isNarrow: true 
 const WIDEST = 1500;
 
 const nameOf = (node) => (node.kind === "source" || node.kind === "sink" ? node.name : operatorName(node.title));
-export const ICONS = { source: "M-4 -4h8v8h-8z", view: "M-5 0q5 -6 10 0q-5 6 -10 0z", folder: "M-5 -4h4l1 2h5v6h-10z", operator: "M0 -5L5 0L0 5L-5 0z", sink: "M-5 0h10M1 -4l4 4l-4 4", table: "M-5 -4h10M-5 0h10M-5 4h10" };
+export const ICONS = { source: "M-4 -4h8v8h-8z", view: "M-5 0q5 -6 10 0q-5 6 -10 0z", group: "M-5 -2h7v7h-7zM-2 -2v-3h7v7h-3", folder: "M-5 -4h4l1 2h5v6h-10z", operator: "M0 -5L5 0L0 5L-5 0z", sink: "M-5 0h10M1 -4l4 4l-4 4", table: "M-5 -4h10M-5 0h10M-5 4h10" };
 const KIND_WORDS = { source: "source", operator: "operator", sink: "sink" };
 const COLUMNS = [{ name: "Operator" }, { name: "Place in the SQL" }, ...["CPU time", "Rows in", "Rows out"].map((name) => ({ name, number: true }))];
 const cpuOf = (node) => duration(1000 * node.cpuSeconds).join(" ");

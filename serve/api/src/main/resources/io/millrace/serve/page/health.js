@@ -1,23 +1,24 @@
 // How each source, view, table and sink of the project is doing.
 
 import { bytes, duration, rate, short } from "./format.js";
-import { sum } from "./load.js";
+import { delaysOf, isBroken, stateWord, sum } from "./load.js";
 import { plural } from "./widgets.js";
 
 /** A report for each node, by id. */
-export function reportsOf(project, status) {
-  const byName = (items) => new Map(items.map((item) => [item.name, item]));
-  const [pipelines, tables] = [byName(status.pipelines), byName(status.tables)];
+export function reportsOf(project, status, loads) {
+  const tables = new Map(status.tables.map((table) => [table.name, table]));
   const reports = new Map(project.nodes.map((node) => [node.id, node.kind === "view" ? viewReport(node)
-    : report(node, node.pipelines.map((name) => pipelines.get(name)).filter(Boolean), node.kind === "table" ? tables.get(node.name) : null)]));
+    : report(node, node.pipelines.map((name) => loads.get(name)).filter(Boolean), node.kind === "table" ? tables.get(node.name) : null)]));
   markDownstream(reports);
   return reports;
 }
 
-const viewReport = (node) => ({ node, pipelines: [], tone: "", health: "View, not stored", size: node.pipelines.length ? `Part of ${plural(node.pipelines.length, "pipeline")}` : "No pipeline uses it" });
+const viewReport = (node) => ({ node, pipelines: [], writers: [], tone: "", health: "View, not stored", size: node.pipelines.length ? `Part of ${plural(node.pipelines.length, "pipeline")}` : "No pipeline uses it" });
 
 /** What the status says about a node: a source is judged by the pipelines that read it, anything else by those that write it. */
-function report(node, pipelines, table) {
+function report(node, loads, table) {
+  const pipelines = loads.map((load) => load.pipeline);
+  const writers = node.kind === "source" ? [] : loads;
   const ends = (pipeline) => pipeline.nodes.filter((one) => one.kind === (node.kind === "source" ? "source" : "sink") && one.name === node.name);
   const steps = pipelines.map((pipeline) => ({ pipeline, nodes: upstream(pipeline, ends(pipeline)) }));
   const splits = steps.map(({ pipeline, nodes }) => pipeline.sources.filter((split) => !nodes.length || nodes.some((one) => one.id === split.node)));
@@ -30,7 +31,7 @@ function report(node, pipelines, table) {
   const progress = isComplete ? "Complete" : lag ? `${short(lag)} rows behind` : pipelines.some((pipeline) => pipeline.catchingUp) ? "Catching up" : isKnown ? "Up to date" : "Running";
   const freshness = progress + (node.kind !== "source" && !isComplete && latencies.length ? ` · p99 ${duration(Math.max(...latencies)).join(" ")}` : "");
   const size = [table ? plural(table.rows, "row") : node.connector, !table && steps.some(({ nodes }) => nodes.length) && `${rate(speed)}/s`, stateBytes && `${bytes(stateBytes)} of state`].filter(Boolean).join(" · ");
-  return { node, pipelines, table, stateBytes, freshness, size, ...health(node, pipelines, table) };
+  return { node, pipelines, writers, table, stateBytes, freshness, size, ...health(node, pipelines, writers, table) };
 }
 
 /** A healthy pipeline is only as fresh as the tables that it reads, also through views. */
@@ -38,22 +39,37 @@ function markDownstream(reports) {
   const behind = new Map([...reports.values()].filter((its) => its.node.kind === "table" && its.isBehind).map((its) => [its.node.id, its.node.name]));
   for (const [id, cause] of behind) {
     for (const reader of reports.get(id).node.readers.map((other) => reports.get(other))) {
-      if (reader.tone === "good") Object.assign(reader, { tone: "warn", health: `Waits for ${cause}` });
+      if (reader.tone === "good") Object.assign(reader, { tone: "warn", isBehind: true, isWaiting: true, health: `Waits for ${cause}` });
       else if (reader.node.kind !== "view") continue;
       behind.set(reader.node.id, cause);
     }
   }
 }
 
-function health(node, pipelines, table) {
-  const worst = pipelines.find((pipeline) => !pipeline.healthy && pipeline.state !== "starting");
+const capitalized = (text) => text[0].toUpperCase() + text.slice(1);
+
+function delayText(load) {
+  const [delay] = delaysOf(load);
+  return delay ? `${load.isLoading ? "Loading · " : ""}${delay} behind` : capitalized(load.isBehind ? "behind" : stateWord(load.pipeline));
+}
+
+function health(node, pipelines, writers, table) {
+  const worst = pipelines.find(isBroken);
   if (worst && node.kind === "source") return { tone: "warn", health: `Problem in ${worst.name}` };
-  if (worst) return { tone: "bad", isBehind: true, health: worst.stalledSinceMillis ? "Stalled" : worst.stale ? "Behind" : worst.state === "running" || worst.state === "finished" ? "Cannot use its input" : "Failed" };
+  const late = writers.find((load) => load.pipeline.state === "running" && (load.isBehind || load.isLoading || load.pipeline.stale));
+  if (worst) return { tone: "bad", isBehind: true, isOnlyLate: stateWord(worst) === "behind", health: worst.stalledSinceMillis ? "Stalled" : worst.stale ? (late ? delayText(late) : "Behind") : worst.state === "running" || worst.state === "finished" ? "Cannot use its input" : "Failed" };
   const idle = pipelines.find((pipeline) => pipeline.state !== "running" && pipeline.state !== "finished");
-  if (idle) return { tone: "warn", isBehind: true, health: idle.state[0].toUpperCase() + idle.state.slice(1) };
+  if (idle) return { tone: "warn", isBehind: true, health: capitalized(idle.state) };
+  if (late) return { tone: "warn", isBehind: true, health: delayText(late) };
   if (node.kind !== "source" && pipelines.some((pipeline) => pipeline.problem)) return { tone: "warn", health: "Runs an older version" };
   if (table && table.state !== "current") return { tone: "warn", isBehind: true, health: { paused: "Paused", pending: "Pending" }[table.state] ?? "Catching up" };
   return pipelines.length || table ? { tone: "good", health: "Healthy" } : { tone: "", health: "Not running" };
+}
+
+/** The CPU of the pipelines that write these nodes, each counted once; null if it is not measured. */
+export function coresOf(reports) {
+  const measured = [...new Set(reports.flatMap((its) => its.writers))].filter((load) => load.cores !== null);
+  return measured.length ? sum(measured.map((load) => load.cores)) : null;
 }
 
 /** These nodes of a pipeline, and all that lead to them. */

@@ -10,7 +10,7 @@ const RIGID = 10000;
 export const edgeKey = (edge) => `${edge.from}\u2192${edge.to}`;
 
 /**
- * @param edges without cycles
+ * @param edges without cycles; those with a larger weight are crossed less
  * @param box the width and height of every node, the gap between two columns, and the space between two nodes of a column
  * @param aligned "sources" puts all nodes without an input into the first column, and "sinks" all sinks into the last
  * @returns {{width, height, nodes: Map<id, {x, y, width, height}>, edges: [{key, edge, path, label: {x, y}}]}}
@@ -40,7 +40,7 @@ function ranked(nodes, edges, box, aligned) {
     if (aligned === "sources" && !edges.some((edge) => edge.to === id)) graph.setEdge("anchor", keys.get(id), { weight: RIGID });
     if (aligned === "sinks" && kind === "sink") graph.setEdge(keys.get(id), "anchor", { weight: RIGID });
   }
-  edges.forEach(({ from, to }) => graph.setEdge(keys.get(from), keys.get(to), {}));
+  edges.forEach(({ from, to, weight = 1 }) => graph.setEdge(keys.get(from), keys.get(to), { weight }));
   dagre.layout(graph);
   const cells = new Map([...keys].map(([id, key]) => [id, graph.node(key)]));
   const chains = edges.map(({ from, to }) => {

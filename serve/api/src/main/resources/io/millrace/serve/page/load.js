@@ -1,6 +1,6 @@
 // What each pipeline costs and how far it is behind, and the most likely reason why it is slow.
 
-import { bytes, operatorName, rate, short } from "./format.js";
+import { bytes, operatorName, rate, short, uptime } from "./format.js";
 import { TOP } from "./outline.js";
 import { plural } from "./widgets.js";
 
@@ -17,10 +17,28 @@ export const sum = (values) => values.reduce((total, value) => total + value, 0)
 export const coresText = (cores) => (cores === null ? "–" : `${(100 * cores).toFixed(cores < 0.1 ? 1 : 0)} %`);
 const largest = (items, size) => items.reduce((best, item) => (size(item) > size(best) ? item : best), items[0]);
 
+const waitsForPipeline = (pipeline) => /^Waiting for pipelines? /.test(pipeline.note ?? "");
+
+/** The server calls a pipeline unhealthy until it has caught up for the first time, but nothing is wrong with it. */
+export const isLoading = (pipeline) => pipeline.state === "starting"
+  || (pipeline.state === "running" && pipeline.stale && pipeline.catchingUp && !pipeline.problem && (!pipeline.stalledSinceMillis || waitsForPipeline(pipeline)));
+export const isBroken = (pipeline) => !pipeline.healthy && !isLoading(pipeline);
+
+/** A pipeline's state in a word or two. */
+export function stateWord(pipeline) {
+  if (pipeline.state !== "starting" && isLoading(pipeline)) return waitsForPipeline(pipeline) ? "pending" : "loading";
+  if (pipeline.stalledSinceMillis) return "stalled";
+  return pipeline.stale ? "behind" : ["running", "finished"].includes(pipeline.state) && !pipeline.healthy ? "cannot use its input" : pipeline.state;
+}
+
+/** How far a pipeline is behind, such as ["1 min 3 s", "888K rows"]; empty unless it works through its input. */
+export const delaysOf = ({ pipeline, ageSeconds, lag }) =>
+  (["running", "loading", "behind"].includes(stateWord(pipeline)) ? [ageSeconds && uptime(1000 * ageSeconds), lag && `${short(lag)} rows`].filter(Boolean) : []);
+
 /** By pipeline name: its figures, the tables that it writes, its folder, and why it needs attention, if it does. */
 export function loadsOf(status, project) {
   const loads = new Map(status.pipelines.map((pipeline) => [pipeline.name, figures(pipeline)]));
-  const writerOf = new Map();
+  const writerOf = new Map([...loads.values()].flatMap((load) => load.pipeline.nodes.filter(({ kind }) => kind === "sink").map(({ name }) => [name, load])));
   for (const node of project?.nodes.filter(({ kind }) => kind === "table" || kind === "sink") ?? []) {
     for (const load of node.pipelines.map((name) => loads.get(name)).filter(Boolean)) {
       load.outputs.push(node);
@@ -46,7 +64,10 @@ function figures(pipeline) {
     pipeline,
     lag,
     isBehind: pipeline.state === "running" && lag > Math.max(LEAST_LAG, BEHIND_SECONDS * pipeline.rowsInPerSecond),
-    isBroken: !pipeline.healthy && pipeline.state !== "starting",
+    ageSeconds: Math.floor(pipeline.inputAgeMillis / 1000),
+    isBroken: isBroken(pipeline),
+    isLoading: isLoading(pipeline),
+    isWaiting: waitsForPipeline(pipeline),
     cores: pipeline.cpu ? sum(Object.keys(STAGES).map((stage) => pipeline.cpu[stage])) : null,
     memoryBytes: 0,
     spilledBytes: 0,
@@ -74,6 +95,7 @@ function why(load, cause, busiest) {
   const { pipeline } = load;
   const warn = (text) => ({ tone: "warn", text });
   if (load.isBroken) return { tone: "bad", text: (pipeline.problem?.message ?? pipeline.note ?? "The reason is not known.").split("\n")[0] };
+  if (load.isLoading) return warn(progress(pipeline) || (load.isBehind ? `Catching up on old events. ${bottleneck(load, busiest)}`.trim() : "It has no current result yet."));
   if (pipeline.state === "running") {
     if (cause && !(cause.isBehind && load.isBehind)) return warn(`Waits for ${cause.pipeline.name}, which ${cause.isBroken ? "has a problem" : cause.isBehind ? "is behind" : "is stopped"}.`);
     if (pipeline.note?.startsWith("Waiting for")) return warn(pipeline.note);
@@ -82,6 +104,9 @@ function why(load, cause, busiest) {
   }
   return pipeline.deadLetters ? { tone: "", text: `${plural(pipeline.deadLetters, "row")} could not be processed.` } : null;
 }
+
+/** Without the age, which has a column of its own. */
+const progress = ({ problem, note }) => (problem?.message ?? note ?? "").split("\n")[0].replace(/^Its results lack input [^.]*\. ?/, "");
 
 function bottleneck(load, busiest) {
   if (load.cores === null) return "";

@@ -1,7 +1,9 @@
 import { addView, shownPipeline, state } from "./store.js";
 import { connect } from "./live.js";
 import { element, setText, uptime } from "./format.js";
+import { isBroken, isLoading, stateWord } from "./load.js";
 import { mountProblems } from "./problems.js";
+import { mountGlance } from "./glance.js";
 import { mountMeters } from "./meters.js";
 import { mountGraph } from "./graph.js";
 import { mountTables } from "./table.js";
@@ -41,6 +43,7 @@ mountRouter([
 mountKeys();
 mountObjectives();
 mountProblems();
+mountGlance();
 mountMeters();
 mountGraph();
 mountTables();
@@ -70,9 +73,10 @@ function mountPipelines() {
       button.setAttribute("aria-pressed", pipeline === shownPipeline());
       button.title = `Up ${uptime(pipeline.uptimeMillis)}`;
       const [, , label] = button.children;
-      setText(label, `${pipeline.state} · ${pipeline.engine === "flink" ? "Flink" : "native"}`);
-      label.className = `state ${pipeline.state}`;
-      button.children[0].className = `dot ${pipeline.state}`;
+      const look = isLoading(pipeline) ? "starting" : isBroken(pipeline) && pipeline.state === "running" ? "failed" : pipeline.state;
+      setText(label, `${stateWord(pipeline)} · ${pipeline.engine === "flink" ? "Flink" : "native"}`);
+      label.className = `state ${look}`;
+      button.children[0].className = `dot ${look}`;
     });
   });
 }

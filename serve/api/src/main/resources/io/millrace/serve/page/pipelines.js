@@ -3,7 +3,7 @@
 import { addView, changed } from "./store.js";
 import { address, remember } from "./router.js";
 import { bytes, duration, element, rate, setText, short, uptime } from "./format.js";
-import { coresText, loadsOf } from "./load.js";
+import { coresText, loadsOf, stateWord } from "./load.js";
 import { memoryCard } from "./memory.js";
 import { budgetBar, budgetText } from "./objectives.js";
 import { finder, followProject, folderTitle, matches, TOP } from "./outline.js";
@@ -15,6 +15,7 @@ const TONES = { bad: 3, warn: 2, "": 1 };
 const COLUMNS = [
   { name: "Pipeline", key: "name" },
   { name: "State" },
+  { name: "Behind", key: "age", figure: (load) => load.ageSeconds, type: "Age of the oldest input that its results lack" },
   { name: "Lag", key: "lag", figure: (load) => load.lag, type: "Input rows that are not processed yet" },
   { name: "CPU", key: "cpu", figure: (load) => load.cores, type: "Share of one core in the last seconds" },
   { name: "Memory", key: "memory", figure: (load) => load.memoryBytes, type: "State of its operators, and its served tables" },
@@ -72,16 +73,17 @@ function order(sort) {
   return (one, other) => (figure(other) ?? -1) - (figure(one) ?? -1) || one.pipeline.name.localeCompare(other.pipeline.name);
 }
 
-function row({ pipeline, folder, outputs, lag, cores, memoryBytes, why }, objectives) {
+function row({ pipeline, folder, outputs, ageSeconds, lag, cores, memoryBytes, isBroken, isLoading, why }, objectives) {
   const { name } = pipeline;
   const [worst] = objectives.filter((one) => one.pipeline === name).sort((one, other) => one.budgetLeft - other.budgetLeft);
   const link = (values, text, className = "row-link") => element("a", { class: className, href: address(values), "data-focus": `${values.view} ${name}` }, text);
-  const word = pipeline.stalledSinceMillis ? "stalled" : pipeline.stale ? "behind" : pipeline.state === "running" && !pipeline.healthy ? "cannot use its input" : pipeline.state;
-  const tone = pipeline.state === "starting" ? "warn" : !pipeline.healthy ? "bad" : pipeline.state === "running" ? "good" : "";
+  const word = stateWord(pipeline);
+  const tone = isLoading ? "warn" : isBroken ? "bad" : pipeline.state === "running" ? "good" : "";
   const about = [folder !== TOP && folderTitle(folder), pipeline.state === "running" && `up ${uptime(pipeline.uptimeMillis).split(" ", 2).join(" ")}`].filter(Boolean).map((text) => `${text} · `).join("");
   return [
     element("div", {}, link({ view: "", pipeline: name }, element("strong", {}, name)), outputs.length ? element("p", { class: "origin" }, about, link({ view: "project", node: outputs[0].id, lineage: outputs[0].id }, "lineage")) : null),
     pill(pipeline.engine === "flink" ? `${word} · Flink` : word, tone),
+    ageSeconds ? uptime(1000 * ageSeconds) : "–",
     lag === null ? "–" : short(lag),
     element("span", { title: pipeline.cpu ? `${pipeline.cpu.seconds.toFixed(0)} s in total` : null }, coresText(cores)),
     bytes(memoryBytes),

@@ -2,6 +2,7 @@
 
 import { addOverview, shownPipeline, state } from "./store.js";
 import { amend } from "./router.js";
+import { isBroken } from "./load.js";
 import { clock, element, setText } from "./format.js";
 
 const MOST_LISTED = 4;
@@ -34,7 +35,7 @@ export function mountProblems() {
 
 function find(status) {
   const pipelines = status.pipelines
-    .filter((pipeline) => pipeline.problem || (!pipeline.healthy && pipeline.state !== "starting"))
+    .filter((pipeline) => pipeline.problem || isBroken(pipeline))
     .map((pipeline) => ({
       pipeline: pipeline.name,
       title: `${pipeline.name} ${word(pipeline)}`,
@@ -42,6 +43,7 @@ function find(status) {
       hint: pipeline.problem?.hint ?? null,
       since: pipeline.problem?.sinceMillis ?? pipeline.stalledSinceMillis ?? null,
       retryAt: pipeline.state === "waiting" ? pipeline.problem?.retryAtMillis : null,
+      isStale: pipeline.stale && !pipeline.problem,
       isMild: pipeline.healthy || pipeline.state === "starting",
     }));
   const tables = status.tables
@@ -86,7 +88,7 @@ function entry(problem) {
 
 /** The clocks of server and reader may differ, so the time left is counted from the server's. */
 function next(problem) {
-  if (!problem.retryAt) return problem.pipeline && !problem.isMild ? "It starts again when its file is saved, or with: millrace restart " + problem.pipeline : "";
+  if (!problem.retryAt) return problem.pipeline && !problem.isMild && !problem.isStale ? "It starts again when its file is saved, or with: millrace restart " + problem.pipeline : "";
   const seconds = Math.ceil((problem.retryAt - state.status.atMillis) / 1000);
   return seconds > 0 ? `Next attempt in ${seconds} s.` : "Retrying now.";
 }
