@@ -1,7 +1,7 @@
 # The examples that need a server with logins. `production` sources this file when its server has one order.
 
 example operations/security.md 'Security'
-already_ran 'millrace secure'
+run 'millrace secure' # the users exist, so this only renews the certificate
 already_ran 'millrace up'
 
 example operations/security.md 'Users'
