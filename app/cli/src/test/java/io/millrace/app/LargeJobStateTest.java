@@ -75,10 +75,24 @@ class LargeJobStateTest {
             update(up, producer);
 
             Files.writeString(Path.of(file), "SET 'pipeline.max-parallelism' = '128';\n" + SQL);
-            deploy(file, "--to", flink.place());
+            assertThat(deploy(file, "--to", flink.place())).containsPattern("moves through .*/millrace-import-");
             update(up, producer);
             assertThat(flink.askJob("").findValuesAsText("maxParallelism")).contains("128");
             deploy(file, "--to", "here");
+            update(up, producer);
+            try (Stream<Path> left = Files.list(state)) {
+                assertThat(left.map(Path::toString))
+                        .noneMatch(name -> name.contains("millrace-import-") || name.contains("millrace-return-"));
+            }
+
+            // As if only the cluster had that folder.
+            assertThat(deploy(
+                            file,
+                            "--to",
+                            flink.place(),
+                            "--savepoints",
+                            state.resolve("absent").toUri().toString()))
+                    .contains("moves through the broker");
             update(up, producer);
         }
     }
@@ -98,13 +112,14 @@ class LargeJobStateTest {
         assertThat(local).doesNotExist();
     }
 
-    private static void deploy(String file, String... options) {
+    private static String deploy(String file, String... options) {
         long begun = System.nanoTime();
         CommandRun run = CommandRun.of(
                 Stream.concat(Stream.of("deploy", file), Stream.of(options)).toArray(String[]::new));
         assertThat(run.exitCode()).as(run.err()).isZero();
         System.out.println(run.out() + run.err() + "The move took "
                 + Duration.ofNanos(System.nanoTime() - begun).toSeconds() + " s.");
+        return run.err();
     }
 
     private void send(Producer<byte[], byte[]> producer, LongStream ids) {

@@ -133,6 +133,15 @@ public final class TableOptions {
         options.forEach(this::know);
     }
 
+    /** How many workers of a job may write the table at once. */
+    public int maxWriters() {
+        int writers = find(FactoryUtil.SINK_PARALLELISM).orElse(Integer.MAX_VALUE);
+        if (writers < 1) {
+            throw wrong("'sink.parallelism' is " + writers, "It can be 1 or more.");
+        }
+        return writers;
+    }
+
     /** This has a meaning, but none beside the other options; whoever gives it is told. */
     public void withoutEffect(ConfigOption<?> option, String reason) {
         know(option);

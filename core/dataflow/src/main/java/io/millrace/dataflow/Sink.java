@@ -3,6 +3,7 @@ package io.millrace.dataflow;
 import io.millrace.data.Batch;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,24 @@ public interface Sink extends AutoCloseable {
     default boolean isDivisible() {
         return false;
     }
+
+    /**
+     * How many processes can write the destination at once, each all rows of its own keys, under {@linkplain #resume lineages} with names of
+     * their own. It may ask the destination, but changes nothing there. Called after {@link #join}, on a sink that is never opened.
+     */
+    default int maxWriters() throws InterruptedException {
+        return 1;
+    }
+
+    /**
+     * Tells one of {@linkplain #maxWriters several writers} what the others deliver together with its next {@link #commit}. All earlier
+     * epochs have been acknowledged.
+     *
+     * @param writer its own number
+     * @param previous an epoch of the last earlier delivery in which any of them had rows; -1 if none is known
+     * @param others by number, for each one that has rows, an epoch that it will have reached
+     */
+    default void expectWriters(int writer, long previous, Map<Integer, Long> others) {}
 
     /** Connects; a destination that is not there or refuses is an error now and not at the first row. */
     void open() throws Exception;

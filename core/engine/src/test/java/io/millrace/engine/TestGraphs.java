@@ -15,6 +15,7 @@ import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.graph.Routing;
 import io.millrace.plan.OnError;
 import io.millrace.testkit.TestRows;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.apache.flink.table.types.logical.RowType;
 /** A graph with an exchange: words from a source, counted by key, to a sink. */
 public final class TestGraphs {
     public static final RowType WORDS = TestRows.rowType("word STRING, n BIGINT");
-    static final RowType COUNTS = TestRows.rowType("word STRING, n BIGINT, watermark BIGINT");
+    public static final RowType COUNTS = TestRows.rowType("word STRING, n BIGINT, watermark BIGINT");
 
     private TestGraphs() {}
 
@@ -95,6 +96,17 @@ public final class TestGraphs {
 
     static Graph wordCount(Source source, Sink sink) {
         return byKey(source, sink, "RunningCounts", RunningCounts::new);
+    }
+
+    /** The same for a sink whose key is the word. */
+    public static Graph keyedWordCount(Source source, Sink sink) {
+        List<GraphNode> nodes = new ArrayList<>(wordCount(source, sink).nodes());
+        GraphNode.SinkRows rows = new GraphNode.SinkRows(COUNTS, List.of("word"), false);
+        nodes.set(
+                2,
+                new GraphNode.SinkNode(
+                        2, 3, "Sink", "counts", sink, nodes.get(2).inputs(), rows));
+        return new Graph(nodes, OnError.DEAD_LETTER, Map.of());
     }
 
     static Graph byKey(Source source, Sink sink, String name, OperatorFactory operator) {

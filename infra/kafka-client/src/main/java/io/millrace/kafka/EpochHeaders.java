@@ -1,6 +1,7 @@
 package io.millrace.kafka;
 
 import io.millrace.kafka.ServedFormat.EpochHeader;
+import io.millrace.kafka.ServedFormat.Share;
 import io.millrace.kafka.ServedFormat.TopicCount;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,8 +26,15 @@ public final class EpochHeaders {
      * @param before by topic, the last epoch in which the writer had rows for it
      */
     public EpochHeaders(String writer, long epoch, Map<String, Long> rows, Map<String, Long> before) {
+        this(writer, epoch, rows, before, Map.of());
+    }
+
+    /** @param shares by topic that has other writers too */
+    public EpochHeaders(
+            String writer, long epoch, Map<String, Long> rows, Map<String, Long> before, Map<String, Share> shares) {
         List<TopicCount> counts = new ArrayList<>();
-        rows.forEach((topic, count) -> counts.add(new TopicCount(topic, before.getOrDefault(topic, -1L), count)));
+        rows.forEach((topic, count) ->
+                counts.add(new TopicCount(topic, before.getOrDefault(topic, -1L), count, shares.get(topic))));
         ofAnyRow = new EpochHeader(writer, epoch).encode();
         header = new EpochHeader(writer, epoch, System.currentTimeMillis(), counts);
         ofLastRow = header.encode();

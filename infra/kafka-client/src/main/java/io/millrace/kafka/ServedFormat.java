@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.header.Header;
@@ -143,6 +145,8 @@ public final class ServedFormat {
      * millrace.epoch: 0b7e41aa 48213 1767225600000 a:48210:12 b:48190:0    the last row of each topic
      * </pre>
      *
+     * <p>A topic with several writers has three more fields, its {@link Share}: {@code a:48210:12:9c1d02e7.0:48211:9c1d02e7.1=48212,9c1d02e7.3=48213}.
+     *
      * @param writer the short id of the writing process
      * @param timeMillis when the transaction was written; 0 in the short form
      * @param topics one entry for each served topic of the writer; empty in the short form
@@ -173,6 +177,8 @@ public final class ServedFormat {
             for (TopicCount count : topics) {
                 text.append(' ').append(count.topic());
                 text.append(':').append(count.previousEpoch()).append(':').append(count.rows());
+                Optional.ofNullable(count.share())
+                        .ifPresent(share -> text.append(':').append(share.encode()));
             }
             return new RecordHeader(InternalTopics.EPOCH_HEADER, text.toString().getBytes(US_ASCII));
         }
@@ -187,7 +193,8 @@ public final class ServedFormat {
                 List<TopicCount> topics = new ArrayList<>();
                 for (int i = 3; i < words.length; i++) {
                     String[] parts = words[i].split(":");
-                    topics.add(new TopicCount(parts[0], Long.parseLong(parts[1]), Long.parseLong(parts[2])));
+                    topics.add(new TopicCount(
+                            parts[0], Long.parseLong(parts[1]), Long.parseLong(parts[2]), Share.decode(parts)));
                 }
                 long timeMillis = topics.isEmpty() ? 0 : Long.parseLong(words[2]);
                 return new EpochHeader(words[0], Long.parseLong(words[1]), timeMillis, topics);
@@ -202,6 +209,53 @@ public final class ServedFormat {
      *
      * @param previousEpoch the writer's last earlier epoch that had rows for the topic; -1 if none had
      * @param rows how many rows this transaction has for it
+     * @param share null unless the topic has other writers
      */
-    public record TopicCount(String topic, long previousEpoch, long rows) {}
+    public record TopicCount(
+            String topic,
+            long previousEpoch,
+            long rows,
+            @Nullable Share share) {
+        public TopicCount(String topic, long previousEpoch, long rows) {
+            this(topic, previousEpoch, rows, null);
+        }
+    }
+
+    /**
+     * The place of a transaction among those in which the workers of a job write one checkpoint to a topic.
+     *
+     * @param writer its {@linkplain #writerName name}, which stays the same when the process is replaced
+     * @param previous an epoch of the last earlier checkpoint that had rows for the topic; -1 if none is known
+     * @param others by name, for each other writer with rows in the checkpoint, an epoch that its transaction has at least
+     */
+    public record Share(String writer, long previous, Map<String, Long> others) {
+        public static String writerName(String lineage, int number) {
+            return shortId(lineage) + "." + number;
+        }
+
+        /** What the names of all its writers begin with. */
+        public String group() {
+            return writer.substring(0, writer.indexOf('.') + 1);
+        }
+
+        private String encode() {
+            return new TreeMap<>(others)
+                    .entrySet().stream()
+                            .map(other -> other.getKey() + "=" + other.getValue())
+                            .collect(Collectors.joining(",", writer + ":" + previous + ":", ""));
+        }
+
+        /** @param fields those of a topic */
+        private static @Nullable Share decode(String[] fields) {
+            if (fields.length < 4) {
+                return null;
+            }
+            Map<String, Long> others = new TreeMap<>();
+            for (String other : fields.length <= 5 ? new String[0] : fields[5].split(",")) {
+                int equals = other.indexOf('=');
+                others.put(other.substring(0, equals), Long.parseLong(other.substring(equals + 1)));
+            }
+            return new Share(fields[3], Long.parseLong(fields[4]), others);
+        }
+    }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.kafka.ServedFormat.EpochHeader;
+import io.millrace.kafka.ServedFormat.Share;
 import io.millrace.kafka.ServedFormat.TopicCount;
 import java.time.Duration;
 import java.util.List;
@@ -69,7 +70,19 @@ class ServedFormatTest {
                         "0b7e41aa",
                         48213,
                         1767225600000L,
-                        List.of(new TopicCount("a", 48210, 12), new TopicCount("b.c", -1, 0))));
+                        List.of(new TopicCount("a", 48210, 12), new TopicCount("b.c", -1, 0))),
+                "0b7e41aa 7 1767225600000 a:5:12:9c1d02e7.0:4:9c1d02e7.1=6,9c1d02e7.3=7 b:-1:1:9c1d02e7.0:-1:",
+                new EpochHeader(
+                        "0b7e41aa",
+                        7,
+                        1767225600000L,
+                        List.of(
+                                new TopicCount(
+                                        "a",
+                                        5,
+                                        12,
+                                        new Share("9c1d02e7.0", 4, Map.of("9c1d02e7.1", 6L, "9c1d02e7.3", 7L))),
+                                new TopicCount("b", -1, 1, new Share("9c1d02e7.0", -1, Map.of())))));
 
         forms.forEach((text, header) -> {
             assertThat(header.encode().key()).isEqualTo("millrace.epoch");

@@ -64,7 +64,7 @@ final class DeployedJob implements Job {
                 broker,
                 Map.of(),
                 ZoneId.systemDefault().getId(),
-                List.of(new JobSpec.Pipeline(PIPELINE, planned, JobPipeline.Tables.NONE)),
+                List.of(new JobSpec.Pipeline(PIPELINE, planned, JobPipeline.Tables.NONE, 1)),
                 List.of());
         Path file = folder.resolve(JobSpec.FILE);
         Files.createDirectories(file.getParent());

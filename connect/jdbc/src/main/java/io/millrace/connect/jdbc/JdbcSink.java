@@ -61,6 +61,19 @@ final class JdbcSink implements Sink {
         });
     }
 
+    /** Rows can be written in any order only if no constraint relates those of different keys, and no other table shares the transaction. */
+    @Override
+    public int maxWriters() throws InterruptedException {
+        if (!group.isAlone() || options.maxWriters() == 1) {
+            return 1;
+        }
+        return database.ask(database.atStart(), connection -> {
+            StoredTable stored = StoredTable.look(connection, database.options());
+            List<String> key = stored.names(request.table().primaryKey());
+            return TableKeys.read(connection, stored).relatesOnlyBy(key) ? options.maxWriters() : 1;
+        });
+    }
+
     /** MariaDB and MySQL would add a row for each update, without an error. */
     private MillraceException keyIsNotUnique(StoredTable stored) {
         String key = database.dialect().list(stored.names(request.table().primaryKey()));

@@ -21,6 +21,10 @@ final class SinkGroup implements AutoCloseable {
         sinks.add(sink);
     }
 
+    boolean isAlone() {
+        return sinks.size() == 1;
+    }
+
     /** Takes a table's rows of an epoch; completes when the epoch is committed. */
     CompletableFuture<Void> stage(long epoch, SinkTable table, List<Batch> batches) {
         EpochWriter.Epoch staged = open;

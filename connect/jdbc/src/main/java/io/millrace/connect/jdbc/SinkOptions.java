@@ -10,7 +10,7 @@ import org.apache.flink.connector.jdbc.core.table.JdbcConnectorOptions;
  * @param batchRows rows that are sent with one statement
  * @param retries how often a transaction is tried again that another one was in the way of
  */
-record SinkOptions(int batchRows, int retries) {
+record SinkOptions(int batchRows, int retries, int maxWriters) {
     private static final int DEFAULT_BATCH_ROWS = 1_000;
 
     static SinkOptions read(TableOptions options) {
@@ -23,7 +23,6 @@ record SinkOptions(int batchRows, int retries) {
         }
         // How long rows may wait at most: they never wait longer than the database needs for those before.
         options.allow(List.of(JdbcConnectorOptions.SINK_BUFFER_FLUSH_INTERVAL));
-        options.withoutEffect(JdbcConnectorOptions.SINK_PARALLELISM, "an epoch is one transaction, of one connection");
-        return new SinkOptions(batchRows, retries);
+        return new SinkOptions(batchRows, retries, options.maxWriters());
     }
 }

@@ -83,6 +83,14 @@ record TableKeys(
         return foreignKeys.stream().anyMatch(key -> key.parent().equals(other.name));
     }
 
+    /** Whether rows that differ in these columns can neither conflict with nor depend on any other row. */
+    boolean relatesOnlyBy(List<String> columns) {
+        return !isView
+                && !isReferenced
+                && foreignKeys.isEmpty()
+                && uniqueKeys.stream().allMatch(key -> key.containsAll(columns));
+    }
+
     /** Whether the database may hold several rows with the same values in these columns. */
     boolean allowsDuplicates(List<String> columns) {
         return !isView && uniqueKeys.stream().noneMatch(columns::containsAll);

@@ -2,12 +2,15 @@ package io.millrace.connect.kafka;
 
 import static org.apache.kafka.clients.consumer.ConsumerConfig.ISOLATION_LEVEL_CONFIG;
 
+import io.millrace.data.Limits;
 import io.millrace.dataflow.SplitOutput;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,7 +142,9 @@ final class ExpiredTombstones {
                 .get(partition);
         long to = recent == null ? consumer.endOffsets(only, TIMEOUT).getOrDefault(partition, 0L) : recent.offset();
         long expected = from;
-        String previous = null;
+        // The transactions of several writers interleave, so their markers can come later, and side by side.
+        Deque<String> transactions = new ArrayDeque<>();
+        long markersDue = 0;
         try {
             while (consumer.position(partition, TIMEOUT) < to) {
                 ConsumerRecords<byte[], byte[]> events = consumer.poll(POLL);
@@ -152,17 +157,26 @@ final class ExpiredTombstones {
                         break;
                     }
                     String transaction = transactionOf(event);
-                    if (event.offset() > expected + (previous != null && !previous.equals(transaction) ? 1 : 0)) {
+                    boolean continues = transaction != null && transactions.contains(transaction);
+                    long gap = event.offset() - expected;
+                    if (gap > Math.max(0, markersDue - (continues ? 1 : 0))) {
                         return OptionalLong.of(expected);
                     }
+                    markersDue -= gap;
+                    if (transaction != null && !continues) {
+                        markersDue++;
+                        transactions.addFirst(transaction);
+                        if (transactions.size() > Limits.MAX_SHARDS) {
+                            transactions.removeLast();
+                        }
+                    }
                     expected = event.offset() + 1;
-                    previous = transaction;
                 }
             }
         } catch (OffsetOutOfRangeException e) {
             return OptionalLong.empty(); // the reader reports it
         }
-        return to > expected + (previous == null ? 0 : 1) ? OptionalLong.of(expected) : OptionalLong.empty();
+        return to > expected + markersDue ? OptionalLong.of(expected) : OptionalLong.empty();
     }
 
     /** Identifies the transaction of a served table's row; a marker follows its last row. Null for other events. */

@@ -9,6 +9,7 @@ import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.ProduceClient;
+import io.millrace.kafka.ServedFormat.Share;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,6 +103,16 @@ final class KafkaSink implements Sink {
     @Override
     public boolean isDivisible() {
         return usesTransactions() && target.partitionWriters() == 0;
+    }
+
+    @Override
+    public int maxWriters() {
+        return isDivisible() ? Integer.MAX_VALUE : 1;
+    }
+
+    /** Says who else writes its served table in the next epoch; it has to write in transactions. */
+    void describe(Share share) {
+        ((TransactionalDelivery) Objects.requireNonNull(delivery)).describe(share);
     }
 
     String bootstrapServers() {

@@ -3,6 +3,7 @@ package io.millrace.connect.kafka;
 import io.millrace.base.Threads;
 import io.millrace.dataflow.Lineage;
 import io.millrace.kafka.ServedFormat.EpochHeader;
+import io.millrace.kafka.ServedFormat.Share;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -123,6 +124,11 @@ final class PipelineTransactions {
     /** Called before the table's first epoch. */
     void listen(TransactionalTable table, CommitListener listener) {
         listeners.put(table, listener);
+    }
+
+    /** See {@link Transactions#describe}. */
+    void describe(String topic, Share share) {
+        transactions.describe(topic, share);
     }
 
     /** Takes what a table has of an epoch; completes when the epoch is committed. */

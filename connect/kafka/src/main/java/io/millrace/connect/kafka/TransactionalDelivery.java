@@ -2,7 +2,9 @@ package io.millrace.connect.kafka;
 
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.kafka.ServedFormat.Share;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,10 @@ final class TransactionalDelivery implements EpochDelivery {
 
     void listen(CommitListener listener) {
         transactions.listen(table, listener);
+    }
+
+    void describe(Share share) {
+        transactions.describe(Objects.requireNonNull(table.servedTopic()), share);
     }
 
     /** Has the epochs from now on reported to {@code newEnds}. */

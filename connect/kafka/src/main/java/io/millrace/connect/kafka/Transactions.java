@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -78,6 +79,7 @@ final class Transactions implements AutoCloseable {
     // Run state.
     private final List<TransactionalTable> tables = new ArrayList<>();
     private final Map<String, Long> servedEpochs = new HashMap<>();
+    private final Map<String, ServedFormat.Share> shares = new ConcurrentHashMap<>();
 
     /** By table, until its first commit: the process of the marker that was found. */
     private final Map<TransactionalTable, String> predecessors = new HashMap<>();
@@ -208,6 +210,11 @@ final class Transactions implements AutoCloseable {
         return header;
     }
 
+    /** For the headers of the next transactions. From any thread, while none is being written. */
+    void describe(String topic, ServedFormat.Share share) {
+        shares.put(topic, share);
+    }
+
     /** Follows {@link #commit}; see {@link TransactionalProducer#handOver}. */
     void handOver() {
         TransactionalProducer own = producer;
@@ -238,7 +245,7 @@ final class Transactions implements AutoCloseable {
                 rows.merge(part.table().servedTopic(), part.eventCount(), Long::sum);
             }
         }
-        return new EpochHeaders(ServedFormat.shortId(process), lastEpoch(content), rows, servedEpochs);
+        return new EpochHeaders(ServedFormat.shortId(process), lastEpoch(content), rows, servedEpochs, shares);
     }
 
     private EpochMarkers.Marker marker(long epoch, SharedProducer.@Nullable Lease named) {

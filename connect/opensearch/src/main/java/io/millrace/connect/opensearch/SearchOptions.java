@@ -12,7 +12,6 @@ import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.MemorySize;
 import org.apache.flink.connector.base.DeliveryGuarantee;
-import org.apache.flink.table.factories.FactoryUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +38,8 @@ record SearchOptions(
         int bulkActions,
         long bulkBytes,
         int maxInitialRefusals,
-        Retries retries) {
+        Retries retries,
+        int maxWriters) {
 
     static final ConfigOption<Integer> MAX_INITIAL_REFUSALS =
             ConfigOptions.key("sink.max-initial-refusals").intType().defaultValue(100);
@@ -93,8 +93,6 @@ record SearchOptions(
         options.withoutEffect(MAX_BUFFERED, "the engine limits what waits");
         options.withoutEffect(MAX_IN_FLIGHT, "the engine limits what waits");
         options.withoutEffect(REQUEST_TIMEOUT, "no request waits for a connection");
-        options.withoutEffect(
-                FactoryUtil.SINK_PARALLELISM, "requests go one after the other, with many documents each");
         int actions = options.get(MAX_ACTIONS);
         long bytes = options.get(MAX_SIZE).getBytes();
         return new SearchOptions(
@@ -109,7 +107,8 @@ record SearchOptions(
                 actions <= 0 ? Integer.MAX_VALUE : actions,
                 bytes <= 0 ? Long.MAX_VALUE : bytes,
                 options.get(MAX_INITIAL_REFUSALS),
-                Retries.read(options));
+                Retries.read(options),
+                options.maxWriters());
     }
 
     private static List<URI> hosts(TableOptions options) {

@@ -66,6 +66,12 @@ final class SearchSink implements Sink {
         }
     }
 
+    /** Only a single writer notices that two rows have the same id. */
+    @Override
+    public int maxWriters() {
+        return id.mayCollide() ? 1 : options.maxWriters();
+    }
+
     @Override
     public boolean needsOldRows() {
         return canMove;

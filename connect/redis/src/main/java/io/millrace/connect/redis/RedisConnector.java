@@ -76,11 +76,11 @@ public final class RedisConnector implements Connector {
         key.checkIsPrimary(options);
         ValueForm form = ValueForm.read(options, key);
         options.allow(LookupCaches.OPTIONS);
-        options.withoutEffect(FactoryUtil.SINK_PARALLELISM, "commands go one after the other, many at a time");
+        int maxWriters = options.maxWriters();
         ValueEncoders encoders = ValueEncoders.read(options, form, key, request.consumedType());
         Long ttlMillis = RedisOptions.ttlMillis(options);
         options.checkAllRead();
-        return new RedisSink(read, key, encoders, ttlMillis);
+        return new RedisSink(read, key, encoders, ttlMillis, maxWriters);
     }
 
     @Override

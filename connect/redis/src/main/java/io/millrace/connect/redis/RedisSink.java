@@ -42,6 +42,7 @@ final class RedisSink implements Sink {
     private final RefusedRows refused = new RefusedRows();
     private final RedisWriter keys;
     private final boolean mayCollide;
+    private final int maxWriters;
     private final WrittenKeys owners;
     private @Nullable EpochThread<List<RedisChange>> thread;
     private volatile @Nullable DestinationWatch watch;
@@ -51,7 +52,8 @@ final class RedisSink implements Sink {
     private final ValueEncoders.Writer letters;
 
     /** @param ttlMillis how long a value stays; null: for ever */
-    RedisSink(RedisOptions options, RedisKey key, ValueEncoders encoders, @Nullable Long ttlMillis) {
+    RedisSink(RedisOptions options, RedisKey key, ValueEncoders encoders, @Nullable Long ttlMillis, int maxWriters) {
+        this.maxWriters = maxWriters;
         this.server = new RedisServer(options);
         this.key = key;
         this.encoders = encoders;
@@ -67,6 +69,12 @@ final class RedisSink implements Sink {
     public void open() throws InterruptedException {
         server.look();
         thread = new EpochThread<>("millrace-" + server.options().table() + "-redis", CHECK_MILLIS, this::write);
+    }
+
+    /** Only a single writer notices that two rows have the same key in Redis. */
+    @Override
+    public int maxWriters() {
+        return mayCollide ? 1 : maxWriters;
     }
 
     /** Rows with a time to live are not written again, because those that have expired would return. */

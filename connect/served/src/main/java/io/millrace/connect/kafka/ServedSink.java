@@ -12,6 +12,7 @@ import io.millrace.dataflow.StagedOutput;
 import io.millrace.dataflow.VersionedSink;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -66,6 +67,16 @@ final class ServedSink implements VersionedSink, KafkaSink.Neighbor {
     @Override
     public void open() throws InterruptedException {
         table.open();
+    }
+
+    @Override
+    public int maxWriters() {
+        return table.maxWriters();
+    }
+
+    @Override
+    public void expectWriters(int writer, long previous, Map<Integer, Long> others) {
+        table.expectWriters(writer, previous, others);
     }
 
     @Override

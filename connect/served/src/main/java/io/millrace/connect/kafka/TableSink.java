@@ -12,12 +12,15 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.kafka.ServedFormat.Share;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -147,6 +150,19 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     @Override
     public void open() throws InterruptedException {
         kafka.open();
+    }
+
+    @Override
+    public int maxWriters() {
+        return kafka.maxWriters();
+    }
+
+    @Override
+    public void expectWriters(int writer, long previous, Map<Integer, Long> others) {
+        String id = Objects.requireNonNull(lineage).id();
+        Map<String, Long> byName = new TreeMap<>();
+        others.forEach((number, epoch) -> byName.put(Share.writerName(id, number), epoch));
+        kafka.describe(new Share(Share.writerName(id, writer), previous, byName));
     }
 
     /** Says, before the first epoch, that it will {@link #resume}. A pipeline without state never does, and uses Kafka's producer. */

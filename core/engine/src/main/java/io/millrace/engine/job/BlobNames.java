@@ -8,6 +8,9 @@ final class BlobNames {
     /** The tail's record of the checkpoint. */
     static final String CHECKPOINT = "checkpoint";
 
+    /** In a {@link StateChunk}, whose bytes are then the name of one of the {@link ChunkFiles}. */
+    static final String FILE = "file";
+
     private BlobNames() {}
 
     /** The prefix of all blobs of a pipeline. */
@@ -35,7 +38,12 @@ final class BlobNames {
         return sources(pipeline) + source;
     }
 
-    /** In the tail, followed by the name of a file of a {@link io.millrace.engine.journal.RowJournal}. */
+    /** In the tail of a job that leaves its state to another one: how many writers have the journals, as JSON. */
+    static String writers(int pipeline) {
+        return of(pipeline) + "writers";
+    }
+
+    /** In the tail or in a writer's lane, followed by the name of a file of a {@link io.millrace.engine.journal.RowJournal}. */
     static String journals(int pipeline) {
         return of(pipeline) + "journal/";
     }

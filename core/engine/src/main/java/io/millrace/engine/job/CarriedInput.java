@@ -4,18 +4,21 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.journal.TemporaryFiles;
 import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.run.PartName;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the tasks of a job that starts without a checkpoint the {@link CarriedState} of one pipeline. */
@@ -54,10 +57,18 @@ public final class CarriedInput {
         this.pipeline = pipeline;
     }
 
-    /** Fills the store of a task of a stage, or of the tail. */
+    /** Fills the store of any task. */
     public void read(int stage, BlobStore store) throws IOException {
-        if (stage == plan.stageCount()) {
-            readJournals(Objects.requireNonNull(store.byLane().get(0)));
+        if (stage == plan.tailStage()) {
+            readTail(Objects.requireNonNull(store.byLane().get(0)));
+        } else if (stage == plan.stageCount()) {
+            WriterLayout layout = WriterLayout.of(plan, pipeline);
+            for (int writer = 0; layout.writers() > 1 && writer < layout.writers(); writer++) {
+                Blobs lane = store.byLane().get(layout.laneOf(writer));
+                if (lane != null) {
+                    readJournals(indexInWriter, layout, writer, lane, BlobNames.journals(pipeline));
+                }
+            }
         } else if (plan.levelIn(pipeline, stage) >= 0) {
             int place = CarriedState.placeOf(plan, pipeline, stage);
             boolean wasEmpty = place == 1 && changes.newLinks().containsAll(linkedSources());
@@ -125,22 +136,74 @@ public final class CarriedInput {
         return parts.isEmpty() ? Frontier.UNREAD : LaneFrontiers.merge(parts);
     }
 
-    private void readJournals(Blobs tail) throws IOException {
-        String own = CarriedState.journalsName(indexInWriter);
-        if (changes.wasCandidate() || folder.has(own)) { // an earlier release has written none
-            read(own, (name, bytes, length) -> tail.append(BlobNames.of(pipeline) + name, bytes, length));
+    /** The tail switches the tables, so it needs all their rows then. */
+    private void readTail(Blobs tail) throws IOException {
+        WriterLayout single = new WriterLayout(1, plan.lanes().total());
+        if (changes.wasCandidate() || plan.pipeline(pipeline).writers() == 1) {
+            readJournals(indexInWriter, single, 0, tail, BlobNames.journals(pipeline));
         }
         if (changes.wasCandidate()) {
             tail.put(BlobNames.switching(pipeline), new byte[1]);
         }
         Integer predecessor = changes.predecessor();
         if (predecessor != null) {
-            read(CarriedState.journalsName(predecessor), (name, bytes, length) -> {
-                String file = (BlobNames.of(pipeline) + name)
-                        .substring(BlobNames.journals(pipeline).length());
-                tail.append(BlobNames.previousJournals(pipeline) + file, bytes, length);
-            });
+            readJournals(predecessor, single, 0, tail, BlobNames.previousJournals(pipeline));
         }
+    }
+
+    /** Gives a writer the rows of its keys, from the journals that a pipeline had in the previous job. */
+    private void readJournals(int index, WriterLayout layout, int writer, Blobs target, String prefix)
+            throws IOException {
+        String ofTail = CarriedState.journalsName(index);
+        if (!changes.wasCandidate() && !folder.has(ofTail)) {
+            return; // an earlier release has written none
+        }
+        int earlier = writersIn(ofTail);
+        List<String> names = earlier == 1
+                ? List.of(ofTail)
+                : IntStream.range(0, earlier)
+                        .mapToObj(each -> CarriedState.journalsName(index, each))
+                        .toList();
+        if (earlier == layout.writers()) {
+            readJournalFiles(names.get(writer), (file, bytes, length) -> target.append(prefix + file, bytes, length));
+            return;
+        }
+        try (JournalParts parts = new JournalParts(plan, pipeline, layout, writer)) {
+            for (String name : names) {
+                try (TemporaryFiles part = new TemporaryFiles()) {
+                    readJournalFiles(name, (file, bytes, length) -> {
+                        try (OutputStream out = part.append(file)) {
+                            out.write(bytes, 0, length);
+                        }
+                    });
+                    parts.add(part);
+                }
+            }
+            parts.write(
+                    plan.pipeline(pipeline).position().epoch(),
+                    file -> StateChunk.divide((bytes, number) -> target.append(prefix + file, bytes, bytes.length)));
+        }
+    }
+
+    private int writersIn(String ofTail) {
+        int[] writers = {1};
+        read(ofTail, (name, bytes, length) -> {
+            if (BlobNames.writers(pipeline).equals(BlobNames.of(pipeline) + name)) {
+                writers[0] = Json.mapper().readValue(bytes, 0, length, Integer.class);
+            }
+        });
+        return writers[0];
+    }
+
+    /** @param files gets the names of a journal's own files */
+    private void readJournalFiles(String name, CarriedState.Pieces files) {
+        String prefix = BlobNames.journals(pipeline);
+        read(name, (piece, bytes, length) -> {
+            String blob = BlobNames.of(pipeline) + piece;
+            if (blob.startsWith(prefix)) {
+                files.accept(blob.substring(prefix.length()), bytes, length);
+            }
+        });
     }
 
     private void read(String name, CarriedState.Pieces pieces) {

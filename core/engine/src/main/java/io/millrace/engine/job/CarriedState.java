@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The state of pipelines on its way from one job to the next, in storage that all tasks share. Each task writes and reads only its own lanes.
  * Both jobs must have the same number of lanes. A source that was {@linkplain TableLink linked} must be so again.
  *
- * <p>There is a file {@code PIPELINE-PLACE-LANE} for each pipeline, stage and lane, and {@code PIPELINE-journals} for the tail. Each has a version, then pieces of blobs, each with its name and
+ * <p>There is a file {@code PIPELINE-PLACE-LANE} for each pipeline, stage and lane, and {@code PIPELINE-journals} for the tail, and {@code PIPELINE-journals-WRITER} for each of several writers. Each has a version, then pieces of blobs, each with its name and
  * length, then an empty name and a CRC32C. The blobs are those of a state folder, so that a later release can read them.
  */
 public final class CarriedState {
@@ -57,33 +57,51 @@ public final class CarriedState {
                     || (plan.pipeline(pipeline).isCandidate() && !pipelines.contains(pipeline));
         }
 
-        /** Whether a blob goes to the log. */
+        /** Whether a blob of a pipeline goes back to {@code millrace up}. */
         boolean returns(JobPlan plan, String blob) {
             return IntStream.range(0, plan.size())
                     .filter(pipeline -> pipelines.contains(pipeline) || discards(plan, pipeline))
                     .noneMatch(pipeline -> blob.startsWith(BlobNames.of(pipeline)));
         }
 
-        void writeJournals(Blobs tail) throws IOException {
+        /** Writes what a task has for the successor. */
+        void write(JobPlan plan, int stage, Map<Integer, Blobs> lanes) throws IOException {
+            if (stage < plan.stageCount()) {
+                writeState(plan, stage, lanes);
+                return;
+            }
             for (int pipeline :
                     Stream.concat(pipelines.stream(), replaced.stream()).toList()) {
-                try (OutputStream file = requireNonNull(folder).create(journalsName(pipeline))) {
-                    CarriedState.write(tail, pipeline, file);
+                WriterLayout layout = WriterLayout.of(plan, pipeline);
+                if (stage == plan.tailStage()) {
+                    Blobs tail = requireNonNull(lanes.get(0));
+                    tail.put(BlobNames.writers(pipeline), Message.json(layout.writers()));
+                    write(tail, pipeline, journalsName(pipeline));
+                    continue;
+                }
+                for (int writer = 0; layout.writers() > 1 && writer < layout.writers(); writer++) {
+                    Blobs lane = lanes.get(layout.laneOf(writer));
+                    if (lane != null) {
+                        write(lane, pipeline, journalsName(pipeline, writer));
+                    }
                 }
             }
         }
 
+        private void write(Blobs lane, int pipeline, String name) throws IOException {
+            try (OutputStream file = requireNonNull(folder).create(name)) {
+                CarriedState.write(lane, pipeline, file);
+            }
+        }
+
         /** The blobs must have no logs. */
-        void write(JobPlan plan, int stage, Map<Integer, Blobs> lanes) throws IOException {
+        private void writeState(JobPlan plan, int stage, Map<Integer, Blobs> lanes) throws IOException {
             for (int pipeline : pipelines) {
                 if (plan.levelIn(pipeline, stage) < 0) {
                     continue;
                 }
                 for (Map.Entry<Integer, Blobs> lane : lanes.entrySet()) {
-                    try (OutputStream file = requireNonNull(folder)
-                            .create(fileName(pipeline, placeOf(plan, pipeline, stage), lane.getKey()))) {
-                        CarriedState.write(lane.getValue(), pipeline, file);
-                    }
+                    write(lane.getValue(), pipeline, fileName(pipeline, placeOf(plan, pipeline, stage), lane.getKey()));
                 }
             }
         }
@@ -102,6 +120,10 @@ public final class CarriedState {
         return indexInWriter + "-journals";
     }
 
+    static String journalsName(int indexInWriter, int writer) {
+        return journalsName(indexInWriter) + "-" + writer;
+    }
+
     static void write(Blobs lane, int pipeline, OutputStream file) throws IOException {
         CheckedOutputStream checked = new CheckedOutputStream(new BufferedOutputStream(file), new CRC32C());
         DataOutputStream out = new DataOutputStream(checked);
@@ -110,7 +132,8 @@ public final class CarriedState {
                 BlobNames.parts(pipeline),
                 BlobNames.files(pipeline),
                 BlobNames.sources(pipeline),
-                BlobNames.journals(pipeline))) {
+                BlobNames.journals(pipeline),
+                BlobNames.writers(pipeline))) {
             for (String blob : lane.names(prefix)) {
                 String name = blob.substring(BlobNames.of(pipeline).length());
                 try (OutputStream pieces = StateChunk.divide((bytes, index) -> writePiece(out, name, bytes))) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,8 @@ public final class Conductor implements AutoCloseable {
 
     private static final long MAX_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final long DELIVERY_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     /** Epochs follow each other so fast that the fullest queue of a source is about half full. */
     private static final long TARGET_ROWS = Limits.SOURCE_QUEUE_ROWS / 2;
 
@@ -44,6 +47,8 @@ public final class Conductor implements AutoCloseable {
     private volatile @Nullable Report report;
     private volatile boolean needsWholeCheckpoint;
     private volatile boolean hasFinished;
+    private volatile boolean isHeld;
+    private final AtomicReference<@Nullable WriteOrder> order = new AtomicReference<>();
 
     private State state;
     private @Nullable Tick inFlight;
@@ -121,8 +126,10 @@ public final class Conductor implements AutoCloseable {
             return 0;
         }
         long leftNanos = periodNanos - (System.nanoTime() - begunNanos);
-        if (hasSentLast || leftNanos > 0) {
-            return hasSentLast ? IDLE : leftNanos;
+        if (hasSentLast && (exports || !plan.hasWriters())) {
+            return IDLE;
+        } else if (leftNanos > 0 && order.get() == null) {
+            return leftNanos;
         }
         begin(nextTick(), out);
         return IDLE;
@@ -132,6 +139,10 @@ public final class Conductor implements AutoCloseable {
         inFlight = null;
         report = null;
         isReady = ended.input().isReady();
+        if (tick.kind() == Tick.Kind.DELIVER) {
+            periodNanos = DELIVERY_PERIOD_NANOS;
+            return;
+        }
         isWhole = ended.input().isWhole();
         for (int index = 0; index < plan.size(); index++) {
             pipelines.get(index).take(ended.of(index));
@@ -156,17 +167,13 @@ public final class Conductor implements AutoCloseable {
         if (!exports && plan.isGated() && (cut == null || (isWhole && !needsWholeCheckpoint))) {
             cut = log.newestCut();
         }
-        if (exports || !isReady || (plan.isGated() && cut == null)) {
-            hasSentLast = exports;
-            return new Tick(
-                    id,
-                    exports ? Tick.Kind.EXPORT : Tick.Kind.START,
-                    state.epoch(),
-                    state.clockMillis(),
-                    Map.of(),
-                    null,
-                    -1,
-                    false);
+        if (exports) {
+            hasSentLast = isReady || !plan.hasWriters();
+            return withoutEpoch(hasSentLast ? Tick.Kind.EXPORT : Tick.Kind.DELIVER);
+        } else if (!isReady || (plan.isGated() && cut == null)) {
+            return withoutEpoch(Tick.Kind.START);
+        } else if (hasSentLast || isHeld) {
+            return withoutEpoch(Tick.Kind.DELIVER);
         }
         state = new State(
                 state.epoch() + 1, Math.max(state.clockMillis(), System.currentTimeMillis()), state.imported());
@@ -182,7 +189,20 @@ public final class Conductor implements AutoCloseable {
         }
         next.values().removeIf(Tick.ForPipeline.NOTHING::equals);
         hasSentLast = backlogOf < 0 && pipelines.stream().allMatch(PipelineFeedback::haveAllEnded);
-        return new Tick(id, Tick.Kind.RUN, state.epoch(), state.clockMillis(), next, cut, backlogOf, hasSentLast);
+        return new Tick(
+                id,
+                Tick.Kind.RUN,
+                state.epoch(),
+                state.clockMillis(),
+                next,
+                cut,
+                backlogOf,
+                hasSentLast,
+                order.getAndSet(null));
+    }
+
+    private Tick withoutEpoch(Tick.Kind kind) {
+        return new Tick(id, kind, state.epoch(), state.clockMillis(), Map.of(), null, -1, false, order.getAndSet(null));
     }
 
     private void begin(Tick tick, Consumer<ByteBuffer> out) {
@@ -205,6 +225,17 @@ public final class Conductor implements AutoCloseable {
     void roundEnded(Report merged) {
         report = merged;
         wake.run();
+    }
+
+    /** The next round takes it to the writers. There is one at a time. */
+    void order(WriteOrder next) {
+        order.set(next);
+        wake.run();
+    }
+
+    /** No epoch begins while this is set. */
+    void hold(boolean isNowHeld) {
+        isHeld = isNowHeld;
     }
 
     void checkpointTaken(boolean wasWhole) {

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
  * @param deadLetters opens the destination of its dead letters
  * @param isCandidate whether it is a new version that catches up beside the others. Its rows go only to journals, until a later job
  *     {@linkplain TableSwitch switches} its tables
+ * @param writers how many {@link WriterTask}s share its sinks; 1 if the tail writes them
  */
 public record JobPipeline(
         Lineage lineage,
@@ -31,7 +32,8 @@ public record JobPipeline(
         int laneOffset,
         Tables tables,
         Supplier<DeadLetters> deadLetters,
-        boolean isCandidate) {
+        boolean isCandidate,
+        int writers) {
     /**
      * @param read the topic of each served table that it reads whole and without an end
      * @param written the topic of each served table that it writes
@@ -64,6 +66,6 @@ public record JobPipeline(
     }
 
     JobPipeline from(DataflowPosition other) {
-        return new JobPipeline(lineage, compiler, other, skips, laneOffset, tables, deadLetters, isCandidate);
+        return new JobPipeline(lineage, compiler, other, skips, laneOffset, tables, deadLetters, isCandidate, writers);
     }
 }

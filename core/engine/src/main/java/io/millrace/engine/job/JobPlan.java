@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The compiled pipelines of a job, and where their instances run. Immutable; the tasks of a process share it.
  *
- * <p>An epoch passes through <em>stages</em>, and then the tail. All splits that are read from outside run in stage 0. A pipeline that
+ * <p>An epoch passes through <em>stages</em>, the {@linkplain WriterTask writers} if there are any, and then the tail. All splits that are read from outside run in stage 0. A pipeline that
  * {@linkplain TableLink reads tables of the job} begins in the stage behind their sinks, and each of its levels is a further stage.
  */
 public final class JobPlan {
@@ -135,7 +135,17 @@ public final class JobPlan {
         return new BatchCodec(classes);
     }
 
-    /** Also the number of the tail. */
+    /** Whether a stage of {@link WriterTask}s follows those that compute. It has the number {@link #stageCount}. */
+    public boolean hasWriters() {
+        return pipelines.stream().anyMatch(each -> each.writers() > 1);
+    }
+
+    /** The tail's place among the stages. */
+    public int tailStage() {
+        return stageCount() + (hasWriters() ? 1 : 0);
+    }
+
+    /** The number of stages that compute. */
     public int stageCount() {
         return IntStream.range(0, size())
                 .map(index -> firstStages[index] + graph(index).levelCount())
@@ -244,7 +254,14 @@ public final class JobPlan {
         }
     }
 
-    /** The tables of a pipeline whose rows the tail keeps in {@link TailJournals}. It does not see those of a divided sink. */
+    /** The sinks of a pipeline that the tail or the writers deliver to, rather than each lane. */
+    List<GraphNode.SinkNode> collectedSinks(int pipeline) {
+        return graph(pipeline).sinks().stream()
+                .filter(sink -> !isSinkDivided(pipeline, sink.index()))
+                .toList();
+    }
+
+    /** The tables of a pipeline whose rows are kept in {@link JobJournals}, which do not see those of a divided sink. */
     List<String> journaledTables(int index) {
         JobPipeline own = pipeline(index);
         return graph(index).sinks().stream()

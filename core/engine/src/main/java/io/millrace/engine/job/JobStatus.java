@@ -32,7 +32,7 @@ public record JobStatus(
      * @param cut the id of the {@link InputCut} that it includes; null if the job is not gated
      * @param offsets how far the other partitions are included, by {@link io.millrace.engine.align.SplitState#keyOf key}
      * @param tables by topic; only those whose sinks can tell where their rows end
-     * @param refusedRows by pipeline and table, how many rows the destinations of the tail have refused
+     * @param refusedRows by pipeline and table, how many rows the destinations of the tail and the writers have refused
      * @param haveCandidatesCaughtUp see {@link JobPipeline#isCandidate}
      * @param journals by pipeline, the sinks whose rows the job knows; null from a job of an earlier release
      */
@@ -56,5 +56,10 @@ public record JobStatus(
         }
     }
 
-    public record Table(LogEnds ends, long watermarkMillis) {}
+    public record Table(LogEnds ends, long watermarkMillis) {
+        /** Of two writers together. */
+        Table and(Table other) {
+            return new Table(ends.max(other.ends), Math.min(watermarkMillis, other.watermarkMillis));
+        }
+    }
 }

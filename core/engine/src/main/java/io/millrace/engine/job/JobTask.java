@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * two rounds: it calls {@link #beforeCheckpoint}, passes the barrier on behind the frames of that call, calls {@link #checkpoint}, and then
  * stores a {@link BlobStore#checkpoint}. After any failure it restarts all tasks from the last complete checkpoint.
  */
-public abstract sealed class JobTask implements AutoCloseable permits Stage, Tail {
+public abstract sealed class JobTask implements AutoCloseable permits Stage, WriterTask, Tail {
     private final int roundWeight;
     private int weight;
     private @Nullable Message tick;

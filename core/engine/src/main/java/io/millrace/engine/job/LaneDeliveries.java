@@ -137,7 +137,9 @@ final class LaneDeliveries implements AutoCloseable {
         SinkWriters added = new SinkWriters(
                 plan,
                 pipeline,
-                sink -> plan.isSinkDivided(pipeline, sink.index()) && runsHere(pipeline, sink),
+                plan.graph(pipeline).sinks().stream()
+                        .filter(sink -> plan.isSinkDivided(pipeline, sink.index()) && runsHere(pipeline, sink))
+                        .toList(),
                 "@" + stage + "." + lane);
         writers.put(List.of(lane, pipeline), added);
         added.open(restoredEpoch, 0);

@@ -28,7 +28,13 @@ record Message(Type type, int stage, int pipeline, int rows, ByteBuffer body) {
         /** See {@link PendingOutput}. */
         OUTPUT,
         /** The id of a slice (int), and its {@link PipelineProgress} as JSON. */
-        PROGRESS
+        PROGRESS,
+        /** From a writer: an array of {@link WriteOrder.LastRows}, as JSON. */
+        LAST_ROWS,
+        /** From a writer: a {@link WriteOrder.Receipt} as JSON. */
+        RECEIPT,
+        /** From a writer: what its delivery waits for, as a JSON string. */
+        WAITING
     }
 
     static Message of(Type type, int stage, int pipeline, byte[] body) {

@@ -6,11 +6,15 @@ import io.millrace.dataflow.DeadLetter;
 import io.millrace.spill.ScratchFile;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The rows and dead letters of one lane that wait for a checkpoint to complete. Those between two checkpoints are a blob, with a block for
@@ -92,6 +96,16 @@ final class PendingOutput {
                 .flatMap(List::stream)
                 .sorted(Comparator.comparingLong(Entry::epoch))
                 .toList();
+    }
+
+    /** The newest entry of each sink. */
+    Collection<Entry> lastEntries() {
+        return Stream.concat(sealed.values().stream().flatMap(List::stream), open.stream())
+                .collect(Collectors.toMap(
+                        entry -> List.of(entry.pipeline(), entry.sink()),
+                        entry -> entry,
+                        BinaryOperator.maxBy(Comparator.comparingLong(Entry::epoch))))
+                .values();
     }
 
     /** Those have been delivered. */

@@ -41,6 +41,10 @@ public record PipelineProgress(
             long position,
             @Nullable Long lag) {}
 
+    static PipelineProgress ofSinks(Map<Integer, Watermarks.Summary> sinkTimes) {
+        return new PipelineProgress(List.of(), List.of(), Map.of(), sinkTimes, 0, null, null);
+    }
+
     PipelineProgress plus(PipelineProgress other) {
         Map<Integer, NodeCounters> allNodes = new TreeMap<>();
         Stream.concat(nodes.stream(), other.nodes.stream())

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The bytes of {@link Tick}s and {@link Report}s. Every task handles both in every round, so only their rare parts are JSON. */
 @SuppressWarnings("EnumOrdinal") // all tasks run the same code
@@ -40,6 +41,7 @@ final class RoundCodec {
         writeJson(cut == null ? List.of() : List.of(cut), out);
         out.writeNumber(tick.backlogOf());
         out.writeBoolean(tick.isLast());
+        writeJson(Stream.ofNullable(tick.order()).toList(), out);
         return out.finish();
     }
 
@@ -61,7 +63,8 @@ final class RoundCodec {
                                 readMap(in, in::readNumber))),
                 readJson(in, InputCut[].class).stream().findAny().orElse(null),
                 (int) in.readNumber(),
-                in.readBoolean());
+                in.readBoolean(),
+                readJson(in, WriteOrder[].class).stream().findAny().orElse(null));
     }
 
     static byte[] encode(Report report) {

@@ -27,11 +27,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some sinks of one pipeline, under one name: those of the tail have the pipeline's, as in the server, and those of a lane one of their own.
+ * Some sinks of one pipeline, under one name: those of the tail have the pipeline's, as in the server, and those of a lane or a further writer one of their own.
  * A commit has whole epochs, and the number of the last. Used by the {@link DeliveryThread}, except for {@link #close}.
  */
 final class SinkWriters implements AutoCloseable {
@@ -46,6 +46,8 @@ final class SinkWriters implements AutoCloseable {
     private final DeadLetters deadLetters;
     private final Map<Integer, Writer> writers = new TreeMap<>();
     private final List<CompletableFuture<Void>> commits = new ArrayList<>();
+    private boolean hasCaughtUp;
+    private boolean hasFinished;
 
     private static final class Writer {
         final GraphNode.SinkNode node;
@@ -59,6 +61,10 @@ final class SinkWriters implements AutoCloseable {
 
         long watermarkMillis = Watermarks.UNKNOWN;
         boolean tracksEnds;
+        boolean remembers;
+
+        /** Whether its next commit records the epoch, even without rows. */
+        boolean standsForOthers;
 
         Writer(GraphNode.SinkNode node, Sink sink) {
             this.node = node;
@@ -73,16 +79,14 @@ final class SinkWriters implements AutoCloseable {
     }
 
     /** @param suffix of the name under which it writes */
-    SinkWriters(JobPlan plan, int index, Predicate<GraphNode.SinkNode> isOwn, String suffix) {
+    SinkWriters(JobPlan plan, int index, List<GraphNode.SinkNode> nodes, String suffix) {
         this.pipeline = plan.pipeline(index);
         this.index = index;
         this.graph = plan.graph(index);
         this.lineage = new Lineage(pipeline.name() + suffix, pipeline.lineage().id());
         this.codec = plan.newCodec();
         this.deadLetters = pipeline.deadLetters().get();
-        graph.sinks().stream()
-                .filter(isOwn)
-                .forEach(node -> writers.put(node.index(), new Writer(node, plan.createSink(node))));
+        nodes.forEach(node -> writers.put(node.index(), new Writer(node, plan.createSink(node))));
     }
 
     /**
@@ -92,22 +96,28 @@ final class SinkWriters implements AutoCloseable {
      * @param arrived the last one that is known to be at the destinations that do not remember
      */
     void open(long restoredEpoch, long arrived) {
-        List<Sink> leaders = new ArrayList<>();
-        for (Writer writer : writers.values()) {
-            if (leaders.stream().noneMatch(writer.sink::join)) {
-                leaders.add(writer.sink);
-            }
-        }
+        join(writers.values().stream().map(writer -> writer.sink).toList());
         writers.values().forEach(writer -> call(writer, writer.sink::open));
         for (Writer writer : writers.values()) {
             Lineage own = lineage.ofInsert(graph.sinksOf(writer.node.table()).indexOf(writer.node) + 1);
             OptionalLong remembered = TableCalls.write(writer.node.table(), () -> writer.sink.resume(own));
+            writer.remembers = remembered.isPresent();
             writer.delivered = remembered.isPresent()
                     ? remembered.getAsLong() - pipeline.position().epoch()
                     : arrived;
             requireNotAhead("table " + writer.node.table(), writer.delivered, restoredEpoch);
             writer.tracksEnds = pipeline.tables().written().containsKey(writer.node.table())
                     && TableCalls.write(writer.node.table(), writer.sink::trackEnds);
+        }
+    }
+
+    /** See {@link Sink#join}. */
+    static void join(List<Sink> sinks) {
+        List<Sink> leaders = new ArrayList<>();
+        for (Sink sink : sinks) {
+            if (leaders.stream().noneMatch(sink::join)) {
+                leaders.add(sink);
+            }
         }
     }
 
@@ -126,6 +136,27 @@ final class SinkWriters implements AutoCloseable {
                             + " already has epoch " + delivered,
                     "Start it from its newest checkpoint, or rebuild it with 'millrace deploy --begin-anew'.",
                     null);
+        }
+    }
+
+    /**
+     * Precedes a {@link #commit} of one of several writers. The first one records every epoch in which any has rows, since a later writer of
+     * the whole table asks only for its name.
+     */
+    void expect(int number, WriteOrder order) {
+        for (Writer writer : writers.values()) {
+            Map<Integer, Long> others = new TreeMap<>();
+            order.rows().stream()
+                    .filter(each -> each.isFor(index, writer.node.index()) && each.writer() != number)
+                    .forEach(each ->
+                            others.put(each.writer(), pipeline.position().epoch() + each.epoch()));
+            long previous = order.earlierRows().stream()
+                    .filter(each -> each.isFor(index, writer.node.index()))
+                    .mapToLong(each -> pipeline.position().epoch() + each.epoch())
+                    .max()
+                    .orElse(-1);
+            writer.sink.expectWriters(number, previous, others);
+            writer.standsForOthers = number == 0 && writer.remembers && !others.isEmpty();
         }
     }
 
@@ -152,10 +183,12 @@ final class SinkWriters implements AutoCloseable {
                 }
             }
             StagedOutput staged = writer.encoder == null ? null : writer.encoder.stage();
-            if (staged != null) {
+            if (staged != null || (writer.standsForOthers && epoch > writer.delivered)) {
                 commits.add(TableCalls.write(
                         writer.node.table(),
-                        () -> writer.sink.commit(pipeline.position().epoch() + epoch, List.of(staged))));
+                        () -> writer.sink.commit(
+                                pipeline.position().epoch() + epoch,
+                                Stream.ofNullable(staged).toList())));
             }
             writer.delivered = Math.max(writer.delivered, epoch);
         }
@@ -226,31 +259,29 @@ final class SinkWriters implements AutoCloseable {
         }
     }
 
-    /** Adds, by topic, where its served tables end after an epoch that is delivered. */
-    void addTables(long epoch, Map<String, JobStatus.Table> tables) {
+    /** Follows {@link #await}: tells the sinks how far the input is, and returns, by topic, where its served tables end. */
+    Map<String, JobStatus.Table> reached(TailCheckpoint checkpoint) {
+        if (checkpoint.hasCaughtUp() && !hasCaughtUp) {
+            hasCaughtUp = true;
+            writers.values().forEach(writer -> call(writer, writer.sink::caughtUp));
+        }
+        if (checkpoint.hasEnded() && !hasFinished) {
+            hasFinished = true;
+            writers.values().forEach(writer -> call(writer, writer.sink::finish));
+        }
+        Map<String, JobStatus.Table> tables = new TreeMap<>();
         for (Writer writer : writers.values()) {
             LogEnds ends = writer.tracksEnds
-                    ? writer.sink.endsAfter(pipeline.position().epoch() + epoch)
+                    ? writer.sink.endsAfter(pipeline.position().epoch() + checkpoint.epoch())
                     : null;
             if (ends != null) {
                 tables.merge(
                         pipeline.tables().written().get(writer.node.table()),
                         new JobStatus.Table(ends, writer.watermarkMillis),
-                        (one, other) -> new JobStatus.Table(
-                                one.ends().max(other.ends()),
-                                Math.min(one.watermarkMillis(), other.watermarkMillis())));
+                        JobStatus.Table::and);
             }
         }
-    }
-
-    /** See {@link Sink#caughtUp}. */
-    void caughtUp() {
-        writers.values().forEach(writer -> call(writer, writer.sink::caughtUp));
-    }
-
-    /** See {@link Sink#finish}. */
-    void finish() {
-        writers.values().forEach(writer -> call(writer, writer.sink::finish));
+        return tables;
     }
 
     private static void call(Writer writer, DeliveryThread.Work work) {

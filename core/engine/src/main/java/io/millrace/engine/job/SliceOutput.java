@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /** Routes the rows of one slice's sinks to downstream pipelines, and to the task that delivers them. */
 final class SliceOutput implements AutoCloseable {
-    /** The changes of one table may take this fraction of the budget before they are sent to the tail. */
+    /** The changes of one table may take this fraction of the budget before they are sent on. */
     private static final int FOLDED_DIVISOR = 32;
 
     private static final long MIN_FOLDED_BYTES = 1 << 20;
@@ -25,6 +25,7 @@ final class SliceOutput implements AutoCloseable {
     private final int pipeline;
     private final BatchCodec codec;
     private final List<TableLink> links;
+    private final WriterLayout writers;
     private final Map<Integer, LastChanges> folded = new TreeMap<>();
     private final Map<Integer, Watermarks.Summary> sentTimes = new HashMap<>();
     private final Map<Integer, DiscardingSink> discarding = new TreeMap<>();
@@ -35,6 +36,7 @@ final class SliceOutput implements AutoCloseable {
         this.plan = context.plan();
         this.pipeline = pipeline;
         this.codec = context.codec();
+        this.writers = WriterLayout.of(plan, pipeline);
         this.links =
                 plan.links().stream().filter(link -> link.writer() == pipeline).toList();
         long maxBytes = Math.max(MIN_FOLDED_BYTES, context.budget().limitBytes() / FOLDED_DIVISOR);
@@ -64,7 +66,7 @@ final class SliceOutput implements AutoCloseable {
             } else if (isDivided) {
                 context.deliveries().add(lane, PendingOutput.rows(pipeline, sink, epoch, batch, codec));
             } else if (changes == null) {
-                sendToTail(sink, epoch, batch);
+                sendToWriters(sink, lane, epoch, batch);
             } else if (!changes.add(epoch, batch)) {
                 flush(sink, changes);
             }
@@ -104,13 +106,13 @@ final class SliceOutput implements AutoCloseable {
         return deadLetters;
     }
 
-    /** Sends the tail what it has kept back. */
+    /** Sends on what it has kept back. */
     void flush() {
         folded.forEach(this::flush);
     }
 
     private void flush(int sink, LastChanges changes) {
-        changes.take().forEach(change -> sendToTail(sink, change.epoch(), change.batch()));
+        changes.take().forEach(change -> sendToWriters(sink, context.lanes().first(), change.epoch(), change.batch()));
     }
 
     private void sendToReader(TableLink link, Message.Type type, int rows, ByteBuffer body) {
@@ -120,9 +122,34 @@ final class SliceOutput implements AutoCloseable {
                         new Message(type, plan.stageOf(link.reader(), 0), link.reader(), rows, body));
     }
 
-    private void sendToTail(int sink, long epoch, Batch batch) {
-        context.sendToTail(
-                Message.Type.OUTPUT, pipeline, batch.size(), PendingOutput.rows(pipeline, sink, epoch, batch, codec));
+    /** Rows without a key go to the writer of their lane. */
+    private void sendToWriters(int sink, int lane, long epoch, Batch batch) {
+        GraphNode.SinkRows rows =
+                ((GraphNode.SinkNode) plan.graph(pipeline).nodes().get(sink)).rows();
+        if (writers.writers() == 1) {
+            context.sendToTail(
+                    Message.Type.OUTPUT,
+                    pipeline,
+                    batch.size(),
+                    PendingOutput.rows(pipeline, sink, epoch, batch, codec));
+        } else if (rows.key().isEmpty()
+                && !plan.pipeline(pipeline).tables().keyed().contains(tableOf(sink))) {
+            sendToWriter(writers.writerOf(lane), sink, epoch, batch);
+        } else {
+            writers.divide(batch, rows, (part, writer) -> sendToWriter(writer, sink, epoch, part));
+        }
+    }
+
+    private String tableOf(int sink) {
+        return ((GraphNode.SinkNode) plan.graph(pipeline).nodes().get(sink)).table();
+    }
+
+    private void sendToWriter(int writer, int sink, long epoch, Batch batch) {
+        ByteBuffer entry = PendingOutput.rows(pipeline, sink, epoch, batch, codec);
+        context.frames()
+                .send(
+                        writers.laneOf(writer),
+                        new Message(Message.Type.OUTPUT, plan.stageCount(), pipeline, batch.size(), entry));
     }
 
     @Override

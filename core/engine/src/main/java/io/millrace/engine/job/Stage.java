@@ -5,7 +5,6 @@ import io.millrace.engine.run.CloseSteps;
 import io.millrace.engine.run.Lanes;
 import io.millrace.spill.MemoryBudget;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +24,7 @@ public final class Stage extends JobTask {
     private final Frames frames;
     private final Map<Integer, Blobs> blobs;
     private final Map<Integer, HostedSlice> slices = new TreeMap<>();
-    private final CarriedState.Export carried;
+    private final StateExchange exchange;
     private final StageInput input = new StageInput();
 
     // Null until the first round; before it, the blobs may still be imported.
@@ -52,14 +51,11 @@ public final class Stage extends JobTask {
 
         /** By way of its own lanes, which are usually in the same slot in the later stages. */
         void sendToTail(Message.Type type, int pipeline, int rows, ByteBuffer body) {
-            frames.send(lanes.first(), new Message(type, plan.stageCount(), pipeline, rows, body));
+            frames.send(lanes.first(), new Message(type, plan.tailStage(), pipeline, rows, body));
         }
     }
 
-    /**
-     * @param frames for the next stage
-     * @param carried what an export leaves for a successor
-     */
+    /** @param frames for the next stage */
     public Stage(
             JobPlan plan,
             int stage,
@@ -67,9 +63,9 @@ public final class Stage extends JobTask {
             BlobStore store,
             MemoryBudget budget,
             Frames frames,
-            CarriedState.Export carried) {
+            StateExchange exchange) {
         super(lanes);
-        this.carried = carried;
+        this.exchange = exchange;
         this.plan = plan;
         this.stage = stage;
         this.lanes = lanes;
@@ -79,12 +75,11 @@ public final class Stage extends JobTask {
     }
 
     @Override
-    void accept(int lane, Message message) {
+    void accept(int lane, Message message) throws IOException {
         if (message.stage() > stage) {
             frames.send(lane, message);
         } else if (message.type() == Message.Type.STATE) {
-            StateChunk chunk = StateChunk.decode(message.body());
-            Objects.requireNonNull(blobs.get(lane)).append(chunk.blob(), chunk.bytes(), chunk.bytes().length);
+            exchange.receive(StateChunk.decode(message.body()), Objects.requireNonNull(blobs.get(lane)));
         } else {
             Objects.requireNonNull(slices.get(message.pipeline()), "slice").receive(lane, message);
         }
@@ -92,6 +87,9 @@ public final class Stage extends JobTask {
 
     @Override
     void run(Tick tick) throws Exception {
+        if (tick.kind() == Tick.Kind.DELIVER) {
+            return;
+        }
         LaneDeliveries own = deliveries == null ? start(tick) : deliveries;
         own.check();
         last = tick;
@@ -101,6 +99,7 @@ public final class Stage extends JobTask {
                     case START -> input.probe(slices.values());
                     case RUN -> runEpoch(tick);
                     case EXPORT -> export(own);
+                    case DELIVER -> throw new IllegalStateException("a stage takes no part in this round");
                 };
         Map<Integer, Report.OfPipeline> reports = new HashMap<>();
         slices.forEach((pipeline, slice) -> reports.put(pipeline, slice.report(tick)));
@@ -109,7 +108,7 @@ public final class Stage extends JobTask {
             frames.send(
                     lanes.first(),
                     Message.of(
-                            Message.Type.REPORT, plan.stageCount(), 0, RoundCodec.encode(new Report(taken, reports))));
+                            Message.Type.REPORT, plan.tailStage(), 0, RoundCodec.encode(new Report(taken, reports))));
         }
     }
 
@@ -128,7 +127,7 @@ public final class Stage extends JobTask {
                 HostedSlice slice = new HostedSlice(context, pipeline, tick);
                 slices.put(pipeline, slice);
                 slice.open(tick, input::signal);
-            } else if (!carried.discards(plan, pipeline)
+            } else if (!exchange.carried().discards(plan, pipeline)
                     && blobs.values().stream().anyMatch(lane -> lane.has(log))) {
                 try (HostedSlice slice = new HostedSlice(context, pipeline, tick)) {
                     slice.prepareExport();
@@ -153,24 +152,7 @@ public final class Stage extends JobTask {
 
     private Report.Input export(LaneDeliveries own) throws Exception {
         own.await();
-        carried.write(plan, stage, blobs);
-        for (Map.Entry<Integer, Blobs> each : blobs.entrySet()) {
-            int lane = each.getKey();
-            for (String name : each.getValue().names("")) {
-                if (!carried.returns(plan, name)) {
-                    continue;
-                }
-                try (OutputStream out = StateChunk.divide((bytes, index) -> frames.send(
-                        lane,
-                        Message.of(
-                                Message.Type.STATE,
-                                plan.stageCount(),
-                                0,
-                                new StateChunk(stage, lane, name, index, bytes).encode())))) {
-                    each.getValue().copyTo(name, out);
-                }
-            }
-        }
+        exchange.leave(plan, stage, blobs, chunk -> frames.send(chunk.lane(), chunk.to(plan.tailStage())));
         return Report.Input.NONE;
     }
 

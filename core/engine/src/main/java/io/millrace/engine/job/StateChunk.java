@@ -28,6 +28,11 @@ record StateChunk(int stage, int lane, String blob, int index, byte[] bytes) {
                 .array();
     }
 
+    /** For a task of a stage. */
+    Message to(int receiver) {
+        return Message.of(Message.Type.STATE, receiver, 0, encode());
+    }
+
     static StateChunk decode(ByteBuffer in) {
         int stage = in.getInt();
         int lane = in.getInt();

@@ -5,6 +5,7 @@ import io.millrace.base.FileTrees;
 import io.millrace.base.Json;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.journal.TemporaryFiles;
 import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.recovery.SettledState;
 import io.millrace.engine.run.DataflowPosition;
@@ -15,6 +16,7 @@ import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateExport implements AutoCloseable {
     private final JobPlan plan;
     private final Path spool;
+    private final CarriedState.@Nullable Folder shared;
 
     /** By name and lane, the file of each blob. */
     private final NavigableMap<String, Map<Integer, Path>> files = new TreeMap<>();
@@ -41,16 +44,29 @@ public final class StateExport implements AutoCloseable {
     private int fileCount;
     private @Nullable TailCheckpoint end;
 
-    /** @param spool a new directory on the file system of the state folders; deleted on close */
-    public StateExport(JobPlan plan, Path spool) throws IOException {
+    /**
+     * @param spool a new directory on the file system of the state folders; deleted on close
+     * @param shared where the job may have written {@link ChunkFiles}
+     */
+    public StateExport(JobPlan plan, Path spool, CarriedState.@Nullable Folder shared) throws IOException {
+        this.shared = shared;
         this.plan = plan;
         this.spool = spool;
         FileTrees.delete(spool);
         Files.createDirectories(spool);
     }
 
-    public void add(byte[] bytes) throws IOException {
-        StateChunk chunk = StateChunk.decode(ByteBuffer.wrap(bytes));
+    /** Returns how many bytes of state it has taken. */
+    public long add(byte[] bytes) throws IOException {
+        long size = 0;
+        for (StateChunk chunk : ChunkFiles.resolve(StateChunk.decode(ByteBuffer.wrap(bytes)), shared)) {
+            add(chunk);
+            size += chunk.bytes().length;
+        }
+        return size;
+    }
+
+    private void add(StateChunk chunk) throws IOException {
         if (chunk.blob().equals(BlobNames.CHECKPOINT)) {
             end = Json.mapper().readValue(chunk.bytes(), TailCheckpoint.class);
             return;
@@ -111,10 +127,43 @@ public final class StateExport implements AutoCloseable {
                         all,
                         firstCopies(BlobNames.files(pipeline)),
                         own.skips()));
+        if (own.writers() > 1) {
+            mergeJournals(pipeline, target);
+            return;
+        }
         for (Map.Entry<String, Path> file :
                 firstCopies(BlobNames.journals(pipeline)).entrySet()) {
             AtomicFile.sync(file.getValue());
             AtomicFile.rename(file.getValue(), target.resolve(file.getKey()));
+        }
+    }
+
+    private void mergeJournals(int pipeline, Path target) throws IOException {
+        String prefix = BlobNames.journals(pipeline);
+        WriterLayout layout = WriterLayout.of(plan, pipeline);
+        try (JournalParts parts = JournalParts.whole(plan, pipeline)) {
+            for (int writer = 0; writer < layout.writers(); writer++) {
+                try (TemporaryFiles part = new TemporaryFiles()) {
+                    for (String blob :
+                            files.subMap(prefix, prefix + Character.MAX_VALUE).keySet()) {
+                        Path file = Objects.requireNonNull(files.get(blob)).get(layout.laneOf(writer));
+                        if (file != null) {
+                            try (OutputStream out = part.append(blob.substring(prefix.length()))) {
+                                Files.copy(file, out);
+                            }
+                        }
+                    }
+                    parts.add(part);
+                }
+            }
+            List<Path> written = new ArrayList<>();
+            parts.write(position(pipeline).epoch(), name -> {
+                written.add(target.resolve(name));
+                return Files.newOutputStream(target.resolve(name));
+            });
+            for (Path file : written) {
+                AtomicFile.sync(file);
+            }
         }
     }
 

@@ -158,12 +158,25 @@ public final class StateImport {
 
     private void writeJournals(Consumer<byte[]> chunks) throws IOException {
         StateFiles files = state.files();
+        WriterLayout layout = WriterLayout.of(plan, pipeline);
+        if (layout.writers() > 1) {
+            for (int writer = 0; writer < layout.writers(); writer++) {
+                int lane = layout.laneOf(writer);
+                try (JournalParts own = new JournalParts(plan, pipeline, layout, writer)) {
+                    own.add(files);
+                    own.write(
+                            position().epoch(),
+                            name -> blob(plan.stageCount(), lane, BlobNames.journals(pipeline) + name, chunks));
+                }
+            }
+            return;
+        }
         List<String> prefixes =
                 plan.journaledTables(pipeline).stream().map(RowJournal::prefix).toList();
         for (String name : files.names()) {
             if (prefixes.stream().anyMatch(name::startsWith) && !name.endsWith(StateFolder.NEW)) {
                 try (InputStream in = files.read(name);
-                        OutputStream out = blob(plan.stageCount(), 0, BlobNames.journals(pipeline) + name, chunks)) {
+                        OutputStream out = blob(plan.tailStage(), 0, BlobNames.journals(pipeline) + name, chunks)) {
                     in.transferTo(out);
                 }
             }

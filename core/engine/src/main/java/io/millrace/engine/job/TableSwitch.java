@@ -48,8 +48,8 @@ final class TableSwitch {
         this.plan = plan;
         this.pipeline = plan.pipeline(index);
         this.graph = plan.graph(index);
-        this.next = TailJournals.load(blobs, BlobNames.journals(index));
-        this.previous = TailJournals.load(blobs, BlobNames.previousJournals(index));
+        this.next = JobJournals.load(blobs, BlobNames.journals(index));
+        this.previous = JobJournals.load(blobs, BlobNames.previousJournals(index));
     }
 
     /** The tail's blobs that say that a pipeline's switch may be unfinished, or that only the switch needs. */

@@ -2,7 +2,6 @@ package io.millrace.engine.job;
 
 import io.millrace.base.Json;
 import io.millrace.engine.run.CloseSteps;
-import io.millrace.spill.ScratchFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,23 +13,25 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The last task of a job, which gets the frames of all lanes, and keeps its state in lane 0. It tells the {@link Conductor}, in the same process, when a round has ended. It also delivers the
- * dead letters and all sinks that are not divided, so that the served tables of a job change together.
+ * dead letters and the sinks that have a single writer, when the {@link WriterTask}s have delivered theirs.
  */
 public final class Tail extends JobTask {
     private final JobPlan plan;
     private final JobLog log;
-    private final CarriedState.Export carried;
+    private final StateExchange exchange;
     private final Blobs blobs;
     private final PendingOutput pending;
     private final DeliveryThread thread = new DeliveryThread("millrace-deliver");
     private final TailDeliveries deliveries;
+    private final WriteOrders orders;
 
     /** By pipeline; empty until the first round, before which the blobs may still be imported. */
-    private final List<TailJournals> journals = new CopyOnWriteArrayList<>();
+    private final List<JobJournals> journals = new CopyOnWriteArrayList<>();
 
     /** Those that have not begun. */
     private final List<TableSwitch> switches = new ArrayList<>();
@@ -41,14 +42,23 @@ public final class Tail extends JobTask {
     private final Map<Integer, Map<Integer, PipelineProgress>> progress = new TreeMap<>();
 
     /** Those that are not known to be complete, by id. */
-    private final NavigableMap<Long, TailCheckpoint> checkpoints = new TreeMap<>();
+    private final NavigableMap<Long, WriteOrders.Due> checkpoints = new TreeMap<>();
 
     private TailCheckpoint current = TailCheckpoint.INITIAL;
+
+    /** Of the newest checkpoint whose delivery has begun, here or in the writers. */
+    private long acceptedEpoch;
+
+    /** The same for this task's own sinks. */
     private long submittedEpoch;
+
     private boolean hasRun;
 
     /** Whether it has taken over the sinks. */
     private volatile boolean isOpen;
+
+    /** The last epoch that the destinations had then. */
+    private volatile long arrivedAtOpen;
 
     private @Nullable Closeable initialState;
 
@@ -59,11 +69,12 @@ public final class Tail extends JobTask {
      * @param log closed with this
      * @param initialState closed when a checkpoint has been delivered, since the job cannot start from that state again
      */
-    public Tail(JobPlan plan, BlobStore store, JobLog log, Closeable initialState, CarriedState.Export carried)
+    public Tail(JobPlan plan, BlobStore store, JobLog log, Closeable initialState, StateExchange exchange)
             throws IOException {
         super(plan.lanes());
         this.plan = plan;
-        this.carried = carried;
+        this.exchange = exchange;
+        this.orders = new WriteOrders(plan.lanes().total());
         this.initialState = initialState;
         this.log = log;
         this.blobs = Objects.requireNonNull(store.byLane().get(0));
@@ -77,7 +88,7 @@ public final class Tail extends JobTask {
     }
 
     @Override
-    void accept(int lane, Message message) throws InterruptedException {
+    void accept(int lane, Message message) throws IOException, InterruptedException {
         ByteBuffer body = message.body();
         switch (message.type()) {
             case REPORT -> reports.add(RoundCodec.decodeReport(body));
@@ -86,15 +97,19 @@ public final class Tail extends JobTask {
                 progress.computeIfAbsent(message.pipeline(), first -> new TreeMap<>())
                         .put(body.getInt(), Message.parse(body, PipelineProgress.class));
             case STATE -> takeChunk(body);
+            case LAST_ROWS ->
+                Stream.of(Message.parse(body, WriteOrder.LastRows[].class)).forEach(orders::note);
+            case RECEIPT -> orders.note(Message.parse(body, WriteOrder.Receipt.class));
+            case WAITING -> orders.noteWaitingFor(Message.parse(body, String.class));
             default -> throw new IllegalStateException("the tail takes no message of type " + message.type());
         }
     }
 
     /** The journals that a job starts from are for the tail. All other chunks are on their way out. */
-    private void takeChunk(ByteBuffer body) throws InterruptedException {
+    private void takeChunk(ByteBuffer body) throws IOException, InterruptedException {
         StateChunk chunk = StateChunk.decode(body.duplicate());
-        if (chunk.stage() == plan.stageCount()) {
-            blobs.append(chunk.blob(), chunk.bytes(), chunk.bytes().length);
+        if (chunk.stage() == plan.tailStage()) {
+            exchange.receive(chunk, blobs);
         } else {
             log.export(Message.rest(body));
         }
@@ -104,7 +119,9 @@ public final class Tail extends JobTask {
     void run(Tick tick) throws Exception {
         Conductor own = conductor == null ? start(tick) : conductor;
         thread.check();
-        reports.add(new Report(new Report.Input(isOpen, true, true, true, 0), Map.of()));
+        advanceWriters(own);
+        boolean isReady = plan.hasWriters() ? orders.hasOpened() : isOpen;
+        reports.add(new Report(new Report.Input(isReady, true, true, true, 0), Map.of()));
         Report report = Report.merge(reports);
         reports.clear();
         if (tick.kind() == Tick.Kind.RUN) {
@@ -117,6 +134,15 @@ public final class Tail extends JobTask {
         own.roundEnded(report);
     }
 
+    /** The writers open their sinks after the tail, which has then switched the tables, and checked that the job may run. */
+    private void advanceWriters(Conductor own) {
+        if (plan.hasWriters() && isOpen) {
+            orders.begin(current.epoch(), arrivedAtOpen, own::order);
+            orders.advance(this::submit, own::order);
+            own.hold(orders.isBehind());
+        }
+    }
+
     /**
      * Takes over the sinks, and delivers what the restored checkpoint has. Before an export, that includes a part of a cut. Tables are switched
      * only when a checkpoint is complete, because the previous job can be resumed until then.
@@ -125,16 +151,18 @@ public final class Tail extends JobTask {
         Conductor own = Conductor.find(tick.conductor());
         conductor = own;
         TailCheckpoint restored = current;
+        boolean exports = tick.kind() != Tick.Kind.START;
         for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
             if (blobs.has(BlobNames.switching(pipeline))) {
                 switches.add(new TableSwitch(plan, pipeline, blobs));
             }
-            journals.add(new TailJournals(plan, pipeline, blobs, restored.epoch() > 0));
+            List<String> tables = plan.pipeline(pipeline).writers() == 1 ? plan.journaledTables(pipeline) : List.of();
+            journals.add(new JobJournals(plan, pipeline, tables, blobs, restored.epoch() > 0));
         }
-        if (switches.isEmpty() || tick.kind() == Tick.Kind.EXPORT) {
+        if (switches.isEmpty() || exports) {
             open();
-            if (restored.epoch() > 0 && (restored.isWhole() || tick.kind() == Tick.Kind.EXPORT)) {
-                deliver(0, restored);
+            if (restored.epoch() > 0 && (restored.isWhole() || exports)) {
+                deliver(orders.describe(0, restored));
             }
             thread.await();
         }
@@ -147,6 +175,7 @@ public final class Tail extends JobTask {
         switches.clear();
         thread.submit(() -> {
             deliveries.open(restoredEpoch);
+            arrivedAtOpen = deliveries.arrived();
             isOpen = true;
         });
     }
@@ -158,28 +187,36 @@ public final class Tail extends JobTask {
         }
     }
 
-    private void export() throws IOException, InterruptedException {
+    private void export() throws Exception {
+        thread.await();
         saveJournals();
-        carried.writeJournals(blobs);
-        for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
-            for (String name : blobs.names(BlobNames.journals(pipeline))) {
-                List<ScratchFile.Block> blocks = carried.returns(plan, name) ? blobs.blocks(name) : List.of();
-                for (int index = 0; index < blocks.size(); index++) {
-                    log.export(
-                            new StateChunk(0, 0, name, index, blocks.get(index).read()).encode());
-                }
-            }
-        }
+        exchange.leave(plan, plan.tailStage(), Map.of(0, blobs), chunk -> log.export(chunk.encode()));
         log.export(new StateChunk(0, 0, BlobNames.CHECKPOINT, 0, Message.json(current.with(Map.of()))).encode());
     }
 
-    private void deliver(long id, TailCheckpoint checkpoint) {
+    private void deliver(WriteOrders.Due due) {
+        acceptedEpoch = due.checkpoint().epoch();
+        if (plan.hasWriters()) {
+            orders.add(due);
+        } else {
+            submit(due, WriteOrder.Receipt.NONE);
+        }
+    }
+
+    private void submit(WriteOrders.Due due, WriteOrder.Receipt written) {
+        TailCheckpoint checkpoint = due.checkpoint();
+        long before = submittedEpoch;
         submittedEpoch = checkpoint.epoch();
-        List<PendingOutput.Entry> entries = pending.through(checkpoint.epoch());
-        thread.submit(() -> deliveries.deliver(id, checkpoint, entries));
+        List<PendingOutput.Entry> entries = pending.through(checkpoint.epoch()).stream()
+                .filter(entry -> entry.epoch() > before)
+                .toList();
+        thread.submit(() -> deliveries.deliver(due.id(), checkpoint, entries, written));
         if (initialState != null) {
             thread.submit(initialState::close);
             initialState = null;
+        }
+        if (due.id() > 0 && checkpoint.hasEnded()) {
+            thread.submit(Objects.requireNonNull(conductor)::finish);
         }
     }
 
@@ -200,7 +237,7 @@ public final class Tail extends JobTask {
         if (hasRun) {
             blobs.put(BlobNames.CHECKPOINT, Message.json(checkpoint));
         }
-        checkpoints.put(id, checkpoint);
+        checkpoints.put(id, orders.describe(id, checkpoint));
         conductor.checkpointTaken(checkpoint.isWhole());
     }
 
@@ -209,26 +246,27 @@ public final class Tail extends JobTask {
         if (!switches.isEmpty()) {
             open();
         }
-        Map.Entry<Long, TailCheckpoint> newest = checkpoints.floorEntry(id);
+        Map.Entry<Long, WriteOrders.Due> newest = checkpoints.floorEntry(id);
         Conductor own = conductor;
         if (newest == null || own == null) {
             return;
         }
         checkpoints.headMap(id, true).clear();
-        TailCheckpoint checkpoint = newest.getValue();
-        if (checkpoint.isWhole() && checkpoint.epoch() > submittedEpoch) {
-            deliver(id, checkpoint);
-        } else {
-            thread.submit(() -> deliveries.publish(id, checkpoint, null));
+        TailCheckpoint checkpoint = newest.getValue().checkpoint();
+        boolean isDue = checkpoint.isWhole() && checkpoint.epoch() > acceptedEpoch;
+        if (isDue) {
+            deliver(newest.getValue());
+            advanceWriters(own);
         }
-        if (checkpoint.hasEnded()) {
-            thread.submit(own::finish);
+        if (!isDue || orders.isBehind()) {
+            String waitingFor = orders.waitingFor();
+            thread.submit(() -> deliveries.publish(newest.getKey(), checkpoint, waitingFor));
         }
     }
 
     @Override
     public void close() {
         CloseSteps.runAll(
-                List.of(thread::close, deliveries::close, () -> journals.forEach(TailJournals::close), log::close));
+                List.of(thread::close, deliveries::close, () -> journals.forEach(JobJournals::close), log::close));
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.engine.job;
 
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,12 @@ record TailCheckpoint(
     TailCheckpoint with(Map<Integer, PipelineProgress> progress) {
         return new TailCheckpoint(
                 epoch, clockMillis, isWhole, hasCaughtUp, isAligned, hasEnded, haveCandidatesCaughtUp, cut, progress);
+    }
+
+    TailCheckpoint withOnlySinkTimes() {
+        Map<Integer, PipelineProgress> times = new TreeMap<>();
+        pipelines.forEach((pipeline, progress) -> times.put(pipeline, PipelineProgress.ofSinks(progress.sinkTimes())));
+        return with(times);
     }
 
     PipelineProgress of(int pipeline) {

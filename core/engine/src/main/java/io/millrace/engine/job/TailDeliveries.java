@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +19,19 @@ final class TailDeliveries implements AutoCloseable {
     private final JobPlan plan;
     private final JobLog log;
     private final List<SinkWriters> writers = new CopyOnWriteArrayList<>();
-    private final List<TailJournals> journals;
+    private final List<JobJournals> journals;
     private final Map<String, Map<String, Long>> refusedRows = new TreeMap<>();
     private JobStatus.@Nullable Point point;
     private long lastCheckpoint;
+
+    /** The newest that it has published; the writers may finish an older one afterwards. */
+    private TailCheckpoint newest = TailCheckpoint.INITIAL;
+
+    private long newestId;
     private boolean hasCaughtUp;
-    private boolean hasFinished;
 
     /** @param journals by pipeline */
-    TailDeliveries(JobPlan plan, JobLog log, List<TailJournals> journals) {
+    TailDeliveries(JobPlan plan, JobLog log, List<JobJournals> journals) {
         this.journals = journals;
         this.plan = plan;
         this.log = log;
@@ -41,23 +46,25 @@ final class TailDeliveries implements AutoCloseable {
             point.refusedRows().forEach((pipeline, tables) -> refusedRows.put(pipeline, new TreeMap<>(tables)));
         }
         for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
-            int index = pipeline;
-            SinkWriters own = new SinkWriters(
-                    plan,
-                    index,
-                    sink -> !plan.pipeline(index).isCandidate() && !plan.isSinkDivided(index, sink.index()),
-                    "");
+            boolean isOwn = !plan.pipeline(pipeline).isCandidate()
+                    && plan.pipeline(pipeline).writers() == 1;
+            SinkWriters own = new SinkWriters(plan, pipeline, isOwn ? plan.collectedSinks(pipeline) : List.of(), "");
             writers.add(own);
             own.open(restoredEpoch, arrived());
         }
     }
 
-    private long arrived() {
+    /** The last epoch that all destinations are known to have. */
+    long arrived() {
         return point == null ? 0 : point.epoch();
     }
 
-    /** @param id 0 for the checkpoint that was restored */
-    void deliver(long id, TailCheckpoint checkpoint, List<PendingOutput.Entry> entries) throws Exception {
+    /**
+     * @param id 0 for the checkpoint that was restored
+     * @param written what the writers have reported of it
+     */
+    void deliver(long id, TailCheckpoint checkpoint, List<PendingOutput.Entry> entries, WriteOrder.Receipt written)
+            throws Exception {
         for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
             writers.get(pipeline).sendDeadLetters(entries, arrived());
             journals.get(pipeline).append(entries, checkpoint.epoch());
@@ -69,27 +76,24 @@ final class TailDeliveries implements AutoCloseable {
                             checkpoint.of(pipeline).sinkTimes(),
                             checkpoint.hasEnded());
         }
-        Map<String, JobStatus.Table> tables = new TreeMap<>();
+        Map<String, JobStatus.Table> tables = new TreeMap<>(written.tables());
         Map<String, Set<String>> journaled = new TreeMap<>();
         for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
             SinkWriters own = writers.get(pipeline);
             String name = plan.pipeline(pipeline).name();
-            own.await(destination -> publish(id, checkpoint, destination)).forEach((table, count) -> refusedRows
-                    .computeIfAbsent(name, first -> new TreeMap<>())
-                    .merge(table, count, Long::sum));
-            if (checkpoint.hasCaughtUp() && !hasCaughtUp) {
-                own.caughtUp();
-            }
-            if (checkpoint.hasEnded() && !hasFinished) {
-                own.finish();
-            }
-            own.addTables(checkpoint.epoch(), tables);
-            if (!journals.get(pipeline).tables().isEmpty()) {
-                journaled.put(name, journals.get(pipeline).tables());
+            countRefused(name, own.await(destination -> publish(id, checkpoint, destination)));
+            countRefused(name, written.refusedRows().getOrDefault(pipeline, Map.of()));
+            own.reached(checkpoint).forEach((topic, table) -> tables.merge(topic, table, JobStatus.Table::and));
+            Set<String> known = new TreeSet<>(
+                    plan.pipeline(pipeline).writers() == 1
+                            ? journals.get(pipeline).tables()
+                            : plan.journaledTables(pipeline));
+            known.removeAll(written.lackingJournals().getOrDefault(pipeline, Set.of()));
+            if (!known.isEmpty()) {
+                journaled.put(name, known);
             }
         }
         hasCaughtUp |= checkpoint.hasCaughtUp();
-        hasFinished |= checkpoint.hasEnded();
         point = new JobStatus.Point(
                 checkpoint.epoch(),
                 checkpoint.clockMillis(),
@@ -103,6 +107,11 @@ final class TailDeliveries implements AutoCloseable {
                 checkpoint.haveCandidatesCaughtUp(),
                 journaled);
         publish(id, checkpoint, null);
+    }
+
+    private void countRefused(String pipeline, Map<String, Long> counts) {
+        counts.forEach((table, count) ->
+                refusedRows.computeIfAbsent(pipeline, first -> new TreeMap<>()).merge(table, count, Long::sum));
     }
 
     private Map<String, Long> offsets(TailCheckpoint checkpoint) {
@@ -124,14 +133,17 @@ final class TailDeliveries implements AutoCloseable {
 
     /** Publishes the progress of a checkpoint, with the last point that was delivered. */
     void publish(long id, TailCheckpoint checkpoint, @Nullable String waitingFor) throws InterruptedException {
+        if (id >= newestId) {
+            newestId = id;
+            newest = checkpoint;
+        }
         Map<String, PipelineProgress> byName = new TreeMap<>();
-        checkpoint
-                .pipelines()
+        newest.pipelines()
                 .forEach((pipeline, progress) ->
                         byName.put(plan.pipeline(pipeline).name(), progress));
-        lastCheckpoint = id == 0 ? lastCheckpoint : id;
-        log.publish(new JobStatus(
-                lastCheckpoint, System.currentTimeMillis(), checkpoint.epoch(), byName, waitingFor, point));
+        lastCheckpoint = newestId == 0 ? lastCheckpoint : newestId;
+        log.publish(
+                new JobStatus(lastCheckpoint, System.currentTimeMillis(), newest.epoch(), byName, waitingFor, point));
     }
 
     @Override

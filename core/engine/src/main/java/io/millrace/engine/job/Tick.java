@@ -22,11 +22,14 @@ record Tick(
         Map<Integer, ForPipeline> pipelines,
         @Nullable InputCut cut,
         int backlogOf,
-        boolean isLast) {
+        boolean isLast,
+        @Nullable WriteOrder order) {
     enum Kind {
         /** Tasks load their state and start their readers. Repeated until all splits are open. */
         START,
         RUN,
+        /** Only the writers act. Repeated while they hold the job back, after the last epoch, and before an export. */
+        DELIVER,
         /** Tasks deliver what is pending, and send their state to the tail. */
         EXPORT
     }

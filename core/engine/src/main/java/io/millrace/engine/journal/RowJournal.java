@@ -237,6 +237,21 @@ public final class RowJournal implements Closeable {
         return read(through, certainThrough, new ArrayList<>(), () -> false);
     }
 
+    /** The newest rows of journals that have no key in common, sorted by key. */
+    public static Entries readAll(List<RowJournal> parts) throws IOException {
+        RowJournal first = parts.get(0);
+        NewestEntries all = new NewestEntries(first.files, first.prefix + "union-", first.layout, first.bufferBytes);
+        try {
+            for (RowJournal part : parts) {
+                all.addSorted(part.read(ALL, ALL));
+            }
+            return all;
+        } catch (IOException | RuntimeException e) {
+            all.close();
+            throw e;
+        }
+    }
+
     /** @param covered receives the logs that have nothing after {@code through} */
     private Entries read(long through, long certainThrough, List<Long> covered, BooleanSupplier isCancelled)
             throws IOException {

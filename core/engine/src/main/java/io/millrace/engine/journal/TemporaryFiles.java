@@ -3,9 +3,12 @@ package io.millrace.engine.journal;
 import io.millrace.engine.recovery.StateFiles;
 import io.millrace.spill.SpillFolder;
 import java.io.Closeable;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -68,6 +71,23 @@ public final class TemporaryFiles implements StateFiles, Closeable {
                 position += skipped;
                 return skipped;
             }
+        };
+    }
+
+    /** Writes behind the end of a file, which it creates if necessary. */
+    public OutputStream append(String name) throws IOException {
+        if (!files.containsKey(name)) {
+            create(name).close();
+        }
+        FileChannel file = channel(name);
+        return new FilterOutputStream(Channels.newOutputStream(file.position(file.size()))) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                out.write(bytes, offset, length);
+            }
+
+            @Override
+            public void close() {}
         };
     }
 

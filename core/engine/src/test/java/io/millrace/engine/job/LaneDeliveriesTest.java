@@ -122,7 +122,7 @@ class LaneDeliveriesTest {
     }
 
     private static Tick after(long epoch) {
-        return new Tick("", Tick.Kind.RUN, epoch, 0, Map.of(), null, -1, false);
+        return new Tick("", Tick.Kind.RUN, epoch, 0, Map.of(), null, -1, false, null);
     }
 
     private JobPlan plan() {
@@ -138,7 +138,8 @@ class LaneDeliveriesTest {
                 0,
                 JobPipeline.Tables.NONE,
                 () -> letters -> {},
-                false);
+                false,
+                1);
         return new JobPlan(
                 List.of(pipeline),
                 new MemoryConnectors().sink("counts", any -> new Destination()),

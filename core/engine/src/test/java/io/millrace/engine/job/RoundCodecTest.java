@@ -26,7 +26,8 @@ class RoundCodecTest {
                 Map.of(0, Tick.ForPipeline.NOTHING, 3, own),
                 new InputCut("cut", List.of()),
                 3,
-                true);
+                true,
+                new WriteOrder(1, 2, TailCheckpoint.INITIAL, List.of(new WriteOrder.LastRows(0, 4, 1, 3)), List.of()));
 
         assertThat(RoundCodec.decodeTick(ByteBuffer.wrap(RoundCodec.encode(tick))))
                 .isEqualTo(tick);

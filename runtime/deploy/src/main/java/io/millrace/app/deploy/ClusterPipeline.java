@@ -177,22 +177,26 @@ final class ClusterPipeline {
     }
 
     /** Starts a job that writes the state of this stopped one to a topic, or to a shared folder, and ends. */
-    void export(String topic, JobStart.@Nullable Carry carry) {
+    void export(String topic, JobStart.@Nullable Carry carry, @Nullable TransferFolder returns) {
         cancelExport();
         become(now.exporting(newJobId()));
         Map<String, String> options = new HashMap<>();
         options.put(JobStart.EXPORT_OPTION, topic);
         options.put("pipeline.name", now.name() + (carry == null ? " (returning its state)" : " (saving its state)"));
         Optional.ofNullable(carry).ifPresent(some -> options.put(JobStart.CARRY_OPTION, some.toOption()));
+        Optional.ofNullable(returns).ifPresent(some -> options.put(JobStart.RETURN_OPTION, some.location()));
         send(options);
     }
 
     /** Where it leaves state for its successor. A further attempt replaces what an earlier one has written. */
     String carryFolder() {
-        String savepoints = now.savepoints() == null ? cluster.describe().savepoints() : now.savepoints();
-        return Objects.requireNonNull(savepoints, "it could not have been stopped")
-                        .replaceFirst("/+$", "") + "/millrace-state-"
-                + now.progress().run();
+        return savepointFolder(now, cluster) + "/millrace-state-" + now.progress().run();
+    }
+
+    /** Without a slash at its end. */
+    static String savepointFolder(Deployment job, FlinkCluster cluster) {
+        String savepoints = job.savepoints() == null ? cluster.describe().savepoints() : job.savepoints();
+        return Objects.requireNonNull(savepoints, "checked when it was deployed").replaceFirst("/+$", "");
     }
 
     /** An abandoned export job may still wait for slots, and would fence the sinks' next writer when it starts. */
@@ -337,11 +341,12 @@ final class ClusterPipeline {
         submit();
     }
 
-    /** Deletes what a run that has ended for good has left at its broker. */
+    /** Deletes what a run that has ended for good has left at its broker, and the state from which it was to start. */
     static void deleteLog(Deployments folder, Deployment ended) {
         if (ended.engine() == null) {
             return;
         }
+        TransferFolder.deleteImport(ended);
         try (KafkaJobLog log = folder.openLog(ended)) {
             log.delete();
         } catch (KafkaException | MillraceException e) {

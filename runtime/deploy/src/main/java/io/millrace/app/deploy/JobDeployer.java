@@ -1,5 +1,6 @@
 package io.millrace.app.deploy;
 
+import java.util.stream.IntStream;
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.pipeline.Addresses;
@@ -163,12 +164,12 @@ public final class JobDeployer {
                     null);
         }
         ClusterPipeline job = new ClusterPipeline(folder, running);
-        List<String> libraries = new FlinkCluster(running.address()).describe().libraries();
+        JobPlace place = JobPlace.of(running.address(), new FlinkCluster(running.address()).describe());
         FlinkDeployer.Wishes wishes = files.withEarlier(new FlinkDeployer.Wishes(broker, null, null, false));
         folder.set(running, Deployments.Mark.FOLLOWS, files.pipelines().digestOfFiles());
         Map<String, JobStart.Origin> carried = handover.fetchState(job, staying, Set.of());
         Deployment rest =
-                shrink(job.now(), carried, scripts, some -> files.record(some, running.address(), libraries, wishes));
+                shrink(job.now(), carried, scripts, some -> files.record(some, place, wishes));
         folder.save(rest.editing(
                 Stream.concat(rest.files().stream(), joining.values().stream())
                         .distinct()
@@ -214,7 +215,7 @@ public final class JobDeployer {
         if (running.size() == 1 && !wishes.isAnew() && !isEdited && continues(running.get(0), scripts, there, wishes)) {
             return;
         }
-        Records records = some -> files.record(some, address, there.libraries(), wishes);
+        Records records = some -> files.record(some, JobPlace.of(address, there), wishes);
         if (wishes.isAnew() || files.confirmsRebuild(scripts, running, isEdited)) {
             moveOut(folder.fromScratch(records.of(scripts)), true, Map.of());
             return;
@@ -246,7 +247,7 @@ public final class JobDeployer {
                                 handover,
                                 runtime,
                                 notices,
-                                spec -> files.record(spec, address, there.libraries(), wishes),
+                                spec -> files.record(spec, JobPlace.of(address, there), wishes),
                                 isWanted)
                         .apply(running.get(0), scripts);
     }
@@ -267,7 +268,7 @@ public final class JobDeployer {
         files.check(address, there.hosts(), scripts, wishes.parallelism());
     }
 
-    /** Lets a job go on whose SQL has not changed, unless it is to have other pipelines, more shards or another release of Millrace. */
+    /** Lets a job go on whose SQL has not changed, unless it is to have other pipelines, more shards or writers, or another release of Millrace. */
     private boolean continues(
             Deployment before,
             Map<String, PlannedScript> scripts,
@@ -278,6 +279,7 @@ public final class JobDeployer {
                 || !folder.spec(before).candidates().isEmpty()
                 || JobSpec.maxParallelism(scripts.values(), wishes.parallelism())
                         > before.start().maxParallelism()
+                || lacksWriters(before, wishes.parallelism())
                 || !files.hasPresentCode(before, there.libraries())) {
             return false;
         }
@@ -296,6 +298,17 @@ public final class JobDeployer {
                         ? " with a parallelism of " + wishes.parallelism() + ", and has kept its state."
                         : ": its SQL computes the same as before."));
         return true;
+    }
+
+    /** The number of writers is part of a job's jar, since its savepoints have their journals. */
+    private boolean lacksWriters(Deployment job, @Nullable Integer parallelism) {
+        if (parallelism == null || parallelism.equals(job.parallelism())) {
+            return false;
+        }
+        JobSpec spec = folder.spec(job);
+        List<JobSpec.Pipeline> wanted = files.withWriters(spec, parallelism).pipelines();
+        return IntStream.range(0, wanted.size())
+                .anyMatch(index -> wanted.get(index).writers() > spec.pipelines().get(index).writers());
     }
 
     /**

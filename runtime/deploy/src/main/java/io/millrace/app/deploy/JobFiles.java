@@ -1,5 +1,7 @@
 package io.millrace.app.deploy;
 
+import io.millrace.engine.job.WriterLayout;
+import io.millrace.engine.job.JobPlan;
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.job.KafkaJobLog;
@@ -356,12 +358,12 @@ final class JobFiles {
         Set<String> ownTopics = new HashSet<>();
         scripts.forEach((pipeline, script) -> {
             JobPipeline.Tables tables = pipelines().tables(script);
-            all.add(new JobSpec.Pipeline(pipeline, script, tables));
+            all.add(new JobSpec.Pipeline(pipeline, script, tables, 1));
             ownTopics.addAll(tables.written().values());
         });
         List<JobSpec.Pipeline> next = new ArrayList<>();
         candidates.forEach((pipeline, script) -> next.add(new JobSpec.Pipeline(
-                pipeline, script, pipelines().tables(script).withoutGates(ownTopics))));
+                pipeline, script, pipelines().tables(script).withoutGates(ownTopics), 1)));
         return new JobSpec(
                 name,
                 broker,
@@ -371,21 +373,40 @@ final class JobFiles {
                 next);
     }
 
-    /** Writes the jar, and returns the record for it. */
-    Deployment record(
-            Map<String, PlannedScript> scripts, URI address, List<String> libraries, FlinkDeployer.Wishes wishes)
-            throws IOException {
-        return record(spec(scripts, Map.of()), address, libraries, wishes);
+    /** Gives each pipeline as many writers as its destinations allow. */
+    JobSpec withWriters(JobSpec spec, int workers) {
+        if (workers == 1) {
+            return spec;
+        }
+        JobPlan plan = spec.compile(JobStart.fromScratch("", spec.allNames(), 1), runtime.userClasses());
+        List<JobSpec.Pipeline> all = new ArrayList<>();
+        for (JobSpec.Pipeline each : spec.pipelines()) {
+            int writers = 1;
+            try {
+                writers = WriterLayout.maxWriters(plan, all.size(), workers);
+            } catch (MillraceException e) {
+                notices.accept("Warning: a single task writes the tables of " + each.name() + ", because their constraints cannot be read from here: " + e.getMessage());
+            }
+            all.add(each.withWriters(writers));
+        }
+        return spec.with(all);
     }
 
-    Deployment record(JobSpec spec, URI address, List<String> libraries, FlinkDeployer.Wishes wishes)
+    /** Writes the jar, and returns the record for it. */
+    Deployment record(
+            Map<String, PlannedScript> scripts, JobPlace place, FlinkDeployer.Wishes wishes)
+            throws IOException {
+        return record(spec(scripts, Map.of()), place, wishes);
+    }
+
+    Deployment record(JobSpec spec, JobPlace place, FlinkDeployer.Wishes wishes)
             throws IOException {
         String broker = spec.broker();
         String jar = Deployments.jarName(name, UUID.randomUUID().toString());
-        ClusterJar.of(spec, runtime, libraries).write(folder.jar(jar));
+        ClusterJar.of(withWriters(spec, place.workers(wishes)), runtime, place.libraries()).write(folder.jar(jar));
         return new Deployment(
                         name,
-                        address.toString(),
+                        place.address().toString(),
                         "",
                         jar,
                         true,

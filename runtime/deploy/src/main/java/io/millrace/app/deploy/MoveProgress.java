@@ -21,7 +21,7 @@ final class MoveProgress {
     }
 
     /** @param step such as "Uploading the state of totals" */
-    void moved(String step, int moreBytes) {
+    void moved(String step, long moreBytes) {
         bytes += moreBytes;
         say(String.format(Locale.ROOT, "%s: %,.0f MB so far.", step, bytes / MEGABYTE));
     }

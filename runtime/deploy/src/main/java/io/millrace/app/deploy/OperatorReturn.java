@@ -79,7 +79,7 @@ final class OperatorReturn implements AutoCloseable {
     }
 
     private StateDownload open(int request) throws IOException, InterruptedException {
-        StateDownload download = moves.openDownload(job, "return-" + request, "." + request);
+        StateDownload download = moves.openDownload(job, "return-" + request, "." + request, null);
         downloads.add(download);
         return download;
     }

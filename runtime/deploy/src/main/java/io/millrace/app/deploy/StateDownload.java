@@ -51,8 +51,7 @@ final class StateDownload implements AutoCloseable {
     boolean readSome(MoveProgress progress) throws IOException {
         List<byte[]> chunks = isComplete() ? List.of() : log.readChunks(topic, count);
         for (byte[] chunk : chunks) {
-            export.add(chunk);
-            progress.moved("Downloading the state of " + spec.name(), chunk.length);
+            progress.moved("Downloading the state of " + spec.name(), export.add(chunk));
         }
         count += chunks.size();
         return !chunks.isEmpty();

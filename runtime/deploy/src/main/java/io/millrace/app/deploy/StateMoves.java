@@ -1,5 +1,6 @@
 package io.millrace.app.deploy;
 
+import org.jspecify.annotations.Nullable;
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.job.KafkaJobLog;
@@ -48,7 +49,7 @@ final class StateMoves {
     }
 
     /**
-     * Writes the state of released pipelines to the broker, and returns how their job starts from it.
+     * Writes the state of released pipelines to the broker or to shared storage, and returns how their job starts from it.
      *
      * @param carried the pipelines whose state is on the cluster already, and the candidates
      */
@@ -86,11 +87,11 @@ final class StateMoves {
             JobPlan target = plan.from(spec.allNames().stream()
                     .map(name -> Objects.requireNonNull(origins.get(name)).position())
                     .toList());
-            Upload upload = new Upload(log, deployment.name());
+            StateUpload upload = new StateUpload(log, deployment.name(), () -> TransferFolder.forImport(deployment, folder.jar(deployment.jar())), notices);
             for (Map.Entry<Integer, SettledState> each : opened.entrySet()) {
                 new StateImport(target, each.getKey(), each.getValue()).write(upload);
             }
-            return new JobStart(run, upload.count, origins);
+            return new JobStart(run, upload.finish(), origins, upload.location());
         } finally {
             opened.values().forEach(SettledState::close);
         }
@@ -135,32 +136,6 @@ final class StateMoves {
                     "It stays here. Deploy again with --parallelism " + start.maxParallelism()
                             + ", or deploy its file as a job of its own.",
                     null);
-        }
-    }
-
-    private final class Upload implements Consumer<byte[]> {
-        private final KafkaJobLog log;
-        private final String topic;
-        private final String step;
-        private final MoveProgress progress = new MoveProgress(notices);
-        private long count;
-
-        Upload(KafkaJobLog log, String job) throws InterruptedException {
-            this.log = log;
-            this.topic = log.createImport();
-            this.step = "Uploading the state of " + job;
-        }
-
-        @Override
-        public void accept(byte[] chunk) {
-            try {
-                log.writeChunk(topic, chunk);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new MillraceException(ErrorCode.UNAVAILABLE, "The upload was interrupted", null, e);
-            }
-            count++;
-            progress.moved(step, chunk.length);
         }
     }
 
@@ -214,14 +189,21 @@ final class StateMoves {
             }
         }
         JobStart.Carry carry = staying.isEmpty() ? null : new JobStart.Carry(job.carryFolder(), staying, replaced);
-        try (StateDownload download =
-                openDownload(stopped, UUID.randomUUID().toString().substring(0, 8), "")) {
-            job.export(download.topic(), carry);
+        String attempt = UUID.randomUUID().toString().substring(0, 8);
+        boolean returnsAny = stopped.pipelines().stream().anyMatch(each -> !staying.contains(each) && !replaced.contains(each));
+        TransferFolder attempts = returnsAny ? TransferFolder.forReturn(stopped) : null;
+        TransferFolder shared = attempts == null ? null : attempts.child(attempt);
+        try (StateDownload download = openDownload(stopped, attempt, "", shared)) {
+            job.export(download.topic(), carry, shared);
             job.awaitRunning();
             read(job, download);
             install(download, Stream.concat(staying.stream(), replaced.stream()).collect(Collectors.toSet()));
             job.cancelExport();
             return carry == null ? Map.of() : download.origins(carry);
+        } finally {
+            if (attempts != null && !attempts.delete()) {
+                notices.accept("Warning: " + attempts + " is no longer needed, but this user cannot delete it.");
+            }
         }
     }
 
@@ -229,15 +211,16 @@ final class StateMoves {
      * Creates the topic for an attempt to hand the state back, unless it exists.
      *
      * @param spoolSuffix keeps the files of downloads apart that are open at the same time
+     * @param shared where the job is told to write the state; null if it is to use the topic
      */
-    StateDownload openDownload(Deployment job, String attempt, String spoolSuffix)
+    StateDownload openDownload(Deployment job, String attempt, String spoolSuffix, @Nullable TransferFolder shared)
             throws IOException, InterruptedException {
         JobSpec spec = folder.spec(job);
         JobPlan plan = spec.compile(job.start(), runtime.userClasses());
         KafkaJobLog log = folder.openLog(job);
         String topic = log.createExport(attempt); // this leaves no connection open
         Path spool = states.root().resolveSibling("returning-" + job.name() + spoolSuffix);
-        return new StateDownload(spec, job.start(), plan, log, topic, new StateExport(plan, spool));
+        return new StateDownload(spec, job.start(), plan, log, topic, new StateExport(plan, spool, shared));
     }
 
     void install(StateDownload complete, Set<String> staying) {

@@ -1,5 +1,7 @@
 package io.millrace.app.job;
 
+import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
+import java.io.FileNotFoundException;
 import io.millrace.data.Secrets;
 import io.millrace.engine.job.JobPlan;
 import java.io.IOException;
@@ -24,8 +26,11 @@ import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
-/** The main class of a job's jar. It submits the chain conductor, stages, tail. */
+/** The main class of a job's jar. It submits the chain conductor, stages, writers, tail. */
 public final class JobMain {
+    /** Shows that the cluster sees the files of a folder. */
+    public static final String PROBE_FILE = "probe";
+
     private static final TypeInformation<Frame> FRAMES = new ValueTypeInfo<>(Frame.class);
     private static final int LONGEST_NAME = 120;
 
@@ -35,15 +40,20 @@ public final class JobMain {
 
     private JobMain() {}
 
-    /** Takes no arguments, but the options of {@link JobStart}. */
+    /** Takes the options of {@link JobStart}; or as its only argument a folder, and then fails unless that has the {@link #PROBE_FILE}. */
     public static void main(String[] arguments) throws Exception {
         StreamExecutionEnvironment flink = StreamExecutionEnvironment.getExecutionEnvironment();
+        if (arguments.length == 1) {
+            probe(flink, new SharedFolder(arguments[0]));
+            return;
+        }
         ReadableConfig cluster = flink.getConfiguration();
         Submission submission = new Submission(
                 option(cluster, JobStart.OPTION)
                         .orElseThrow(() -> new IllegalArgumentException("Submit this jar with 'millrace deploy'.")),
                 option(cluster, JobStart.EXPORT_OPTION).orElse(null),
-                option(cluster, JobStart.CARRY_OPTION).orElse(null));
+                option(cluster, JobStart.CARRY_OPTION).orElse(null),
+ option(cluster, JobStart.RETURN_OPTION).orElse(null));
         flink.configure(settings(submission, cluster));
         int lanes = submission.plan().lanes().total();
         flink.setMaxParallelism(lanes)
@@ -53,6 +63,15 @@ public final class JobMain {
             flink.getCheckpointConfig().disableCheckpointing();
         }
         build(flink, submission);
+        var unused = flink.executeAsync();
+    }
+
+    /** The client asks only for the plan of this job, so it never runs. */
+    private static void probe(StreamExecutionEnvironment flink, SharedFolder folder) throws Exception {
+        if (!folder.has(PROBE_FILE)) {
+            throw new FileNotFoundException(folder + " is not shared with 'millrace deploy', which uses the broker instead");
+        }
+        flink.fromData(0).sinkTo(new DiscardingSink<>());
         var unused = flink.executeAsync();
     }
 
@@ -93,9 +112,9 @@ public final class JobMain {
         SingleOutputStreamOperator<Frame> frames =
                 flink.fromSource(new ConductorSource(submission), WatermarkStrategy.noWatermarks(), "epochs", FRAMES);
         place(frames.setParallelism(1).setMaxParallelism(1), "conductor");
-        for (int stage = 0; stage <= plan.stageCount(); stage++) {
-            boolean isTail = stage == plan.stageCount();
-            String work = isTail ? "deliver" : plan.describe(stage);
+        for (int stage = 0; stage <= plan.tailStage(); stage++) {
+            boolean isTail = stage == plan.tailStage();
+            String work = isTail ? "deliver" : stage == plan.stageCount() ? "write" : plan.describe(stage);
             frames = frames.partitionCustom(taskOfLane, Frame::lane)
                     .transform(
                             work.length() > LONGEST_NAME ? work.substring(0, LONGEST_NAME) + "..." : work,

@@ -51,7 +51,16 @@ public record JobSpec(
     /** Its name in the jar. */
     public static final String FILE = "millrace/job.json";
 
-    public record Pipeline(String name, PlannedScript script, JobPipeline.Tables tables) {}
+    /** @param writers see {@link JobPipeline#writers}; earlier releases have stored none */
+    public record Pipeline(String name, PlannedScript script, JobPipeline.Tables tables, int writers) {
+        public Pipeline {
+            writers = Math.max(1, writers);
+        }
+
+        public Pipeline withWriters(int count) {
+            return new Pipeline(name, script, tables, count);
+        }
+    }
 
     public JobSpec {
         candidates = candidates == null ? List.of() : candidates;
@@ -108,9 +117,14 @@ public record JobSpec(
                     origin.carried() == null ? all.size() : origin.carried().laneOffset(),
                     each.tables(),
                     () -> ScriptGraphs.deadLetters(broker, each.name(), each.script()),
-                    isCandidate));
+                    isCandidate,
+                    Math.min(each.writers(), start.maxParallelism())));
         }
         return new JobPlan(all, registry, userClasses);
+    }
+
+    public JobSpec with(List<Pipeline> others) {
+        return new JobSpec(name, broker, login, timeZone, others, candidates);
     }
 
     public List<String> pipelineNames() {

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * @param run identifies the job across savepoints
  * @param importCount see {@link io.millrace.engine.job.JobLog#importCount}
  * @param pipelines by name
+ * @param imports the shared folder with the {@link io.millrace.engine.job.ChunkFiles} of its state; null if the broker has all of it
  */
-public record JobStart(String run, long importCount, Map<String, Origin> pipelines) {
+public record JobStart(String run, long importCount, Map<String, Origin> pipelines, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String imports) {
     /** The option of Flink that has it, as JSON. */
     public static final String OPTION = "millrace.job.start";
 
@@ -36,6 +37,13 @@ public record JobStart(String run, long importCount, Map<String, Origin> pipelin
 
     /** With {@link #EXPORT_OPTION}, a {@link Carry} as JSON. */
     public static final String CARRY_OPTION = "millrace.job.carry";
+
+    /** With {@link #EXPORT_OPTION}, a shared folder for the state that goes back. The topic then gets only the names of its files. */
+    public static final String RETURN_OPTION = "millrace.job.return";
+
+    public JobStart(String run, long importCount, Map<String, Origin> pipelines) {
+        this(run, importCount, pipelines, null);
+    }
 
     /** The pipelines whose state a job writes to a shared folder, for its successor, and those of which it writes only the journals. */
     public record Carry(

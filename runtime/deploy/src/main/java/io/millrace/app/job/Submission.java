@@ -1,5 +1,7 @@
 package io.millrace.app.job;
 
+import io.millrace.engine.job.StateExchange;
+import java.util.Optional;
 import io.millrace.base.Json;
 import io.millrace.engine.job.BlobStore;
 import io.millrace.engine.job.CarriedInput;
@@ -24,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  * @param start a {@link JobStart} as JSON
  * @param exportTopic null unless the job only hands its state back
  * @param carry a {@link JobStart.Carry} as JSON; null unless it exports state for a successor
+ * @param returns see {@link JobStart#RETURN_OPTION}
  */
 record Submission(
         String start,
         @Nullable String exportTopic,
-        @Nullable String carry) implements Serializable {
+        @Nullable String carry, @Nullable String returns) implements Serializable {
     /** By start. A job has a class loader of its own, so this has what its tasks in one process share. */
     private static final Map<String, Loaded> LOADED = new HashMap<>();
 
@@ -83,15 +86,24 @@ record Submission(
     }
 
     /** To be called when a checkpoint has been delivered, after which no task reads that state again. */
-    void deleteCarried() throws IOException {
+    void deleteInitialState() throws IOException {
         load().start().pipelines().values().stream()
                 .flatMap(origin -> Stream.ofNullable(origin.carried()))
                 .map(carried -> new SharedFolder(carried.folder()))
                 .distinct()
                 .forEach(SharedFolder::delete);
+        Optional.ofNullable(folder(load().start().imports())).ifPresent(SharedFolder::delete);
     }
 
-    CarriedState.Export carriedExport() throws IOException {
+    StateExchange exchange() throws IOException {
+        return new StateExchange(folder(load().start().imports()), folder(returns), carriedExport());
+    }
+
+    private static @Nullable SharedFolder folder(@Nullable String location) {
+        return location == null ? null : new SharedFolder(location);
+    }
+
+    private CarriedState.Export carriedExport() throws IOException {
         if (carry == null) {
             return CarriedState.Export.NOTHING;
         }

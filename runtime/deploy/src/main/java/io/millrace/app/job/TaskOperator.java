@@ -1,5 +1,6 @@
 package io.millrace.app.job;
 
+import io.millrace.engine.job.WriterTask;
 import io.millrace.engine.job.BlobStore;
 import io.millrace.engine.job.Frames;
 import io.millrace.engine.job.JobPlan;
@@ -29,7 +30,7 @@ import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts a {@link JobTask}: one task of a stage, or the tail. Its input is not keyed, so Flink gives it no keyed state backend, and
+ * Hosts a {@link JobTask}: one task of a stage or of the writers, or the tail. Its input is not keyed, so Flink gives it no keyed state backend, and
  * {@link CheckpointFiles} takes that place. Lane k is key group k.
  */
 final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInputStreamOperator<Frame, Frame> {
@@ -51,13 +52,13 @@ final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInp
     @Override
     public void initializeState(StateInitializationContext context) throws Exception {
         JobPlan plan = submission.plan();
-        if (stage == plan.stageCount()) {
+        if (stage == plan.tailStage()) {
             task = new Tail(
                     plan,
                     restore(plan.lanes().only(0), context),
                     submission.openLog(),
-                    submission::deleteCarried,
-                    submission.carriedExport());
+                    submission::deleteInitialState,
+                    submission.exchange());
             return;
         }
         Environment flink = getContainingTask().getEnvironment();
@@ -67,6 +68,10 @@ final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInp
                 .get(index);
         Frames frames =
                 new Frames(this::emit, lanesOfTasks(plan, flink.getWriter(0).getNumberOfSubpartitions()));
+        if (stage == plan.stageCount()) {
+            task = new WriterTask(plan, lanes, restore(lanes, context), frames, submission.exchange());
+            return;
+        }
         task = new Stage(
                 plan,
                 stage,
@@ -74,7 +79,7 @@ final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInp
                 restore(lanes, context),
                 Submission.budgetOfSlot(index, slots),
                 frames,
-                submission.carriedExport());
+                submission.exchange());
     }
 
     private static List<Lanes> lanesOfTasks(JobPlan plan, int tasks) {

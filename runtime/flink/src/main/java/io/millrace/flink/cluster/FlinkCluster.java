@@ -114,8 +114,7 @@ public final class FlinkCluster {
 
     /** Uploads a jar and starts it. The cluster keeps what the job needs of it, and not the jar. */
     public void start(Path jar, Start start) throws FileNotFoundException {
-        String stored = client.upload("/jars/upload", jar).path("filename").asText();
-        String id = stored.substring(stored.lastIndexOf('/') + 1);
+        String id = upload(jar);
         try {
             Map<String, Object> body = new HashMap<>();
             body.put("jobId", start.jobId());
@@ -129,6 +128,21 @@ public final class FlinkCluster {
         } finally {
             deleteJar(id);
         }
+    }
+
+    /** Has the JobManager run the main method of a jar, without starting its job. Throws if that fails. */
+    public void plan(Path jar, String argument) throws FileNotFoundException {
+        String id = upload(jar);
+        try {
+            client.post("/jars/" + id + "/plan", Map.of("programArgsList", List.of(argument)));
+        } finally {
+            deleteJar(id);
+        }
+    }
+
+    private String upload(Path jar) throws FileNotFoundException {
+        String stored = client.upload("/jars/upload", jar).path("filename").asText();
+        return stored.substring(stored.lastIndexOf('/') + 1);
     }
 
     private void deleteJar(String id) {

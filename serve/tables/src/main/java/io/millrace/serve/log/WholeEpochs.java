@@ -3,6 +3,7 @@ package io.millrace.serve.log;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat.EpochHeader;
+import io.millrace.kafka.ServedFormat.Share;
 import io.millrace.kafka.ServedFormat.TopicCount;
 import io.millrace.serve.store.TableFolder;
 import io.millrace.serve.table.ServedTable;
@@ -11,7 +12,9 @@ import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,9 +37,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Counting fails where the log has compacted rows away. So a table that is being loaded takes its rows as they come, and a
  * transaction that stays incomplete is let through once its topics have been read to their ends.
  *
+ * <p>The transactions of a {@linkplain SharedCheckpoints checkpoint with several writers} wait for each other, for a limited time.
+ *
  * <p>A request for the table at certain offsets is a barrier: records beyond it wait until those below it have been applied.
  */
 final class WholeEpochs {
+    /** How often a transaction is found waiting for other writers before it is let through. */
+    static final int MAX_LOOKS = 30;
 
     private final Function<Collection<String>, CompletableFuture<Void>> readToEnd;
     private final Executor later;
@@ -86,6 +93,15 @@ final class WholeEpochs {
 
         boolean hasPassed(String writer, long epoch) {
             return epoch <= passed.getOrDefault(writer, -1L);
+        }
+
+        void pass(EpochHeader mark) {
+            passed.merge(mark.writer(), mark.epoch(), Math::max);
+            Share share = SharedCheckpoints.shareOf(mark, table.descriptor().topic());
+            if (share != null) {
+                passed.merge(share.writer(), mark.epoch(), Math::max);
+                passed.merge(share.group(), mark.epoch(), Math::max);
+            }
         }
 
         boolean hasCommitted(TableRecord record) {
@@ -150,6 +166,9 @@ final class WholeEpochs {
         final CompletableFuture<Void> applied = new CompletableFuture<>();
         EpochHeader mark;
 
+        /** How often its topics have been read to their ends since it came. Then nothing that precedes it is still to come. */
+        int looks;
+
         Transaction(EpochHeader mark) {
             this.mark = mark;
         }
@@ -181,7 +200,7 @@ final class WholeEpochs {
             barriers -= open.size();
             open.forEach(barrier -> barrier.moment().completeExceptionally(unavailable(table, "is no longer served")));
         }
-        List.copyOf(openByWriter.keySet()).forEach(writer -> applyComplete(writer, -1));
+        List.copyOf(openByWriter.keySet()).forEach(this::applyComplete);
         resume();
     }
 
@@ -326,7 +345,7 @@ final class WholeEpochs {
         for (Followed followed : byTopic.values()) {
             followed.partitions.keySet().forEach(partition -> applyUpTo(followed, partition, -1));
         }
-        List.copyOf(openByWriter.keySet()).forEach(writer -> applyComplete(writer, -1));
+        List.copyOf(openByWriter.keySet()).forEach(this::applyComplete);
     }
 
     /** Whether any barrier was answered. */
@@ -440,7 +459,7 @@ final class WholeEpochs {
             followed.read.putAll(reached);
             followed.applied.putAll(reached);
             followed.committed.putAll(reached);
-            followed.passed.merge(mark.writer(), mark.epoch(), Math::max);
+            followed.pass(mark);
         });
         commit.topics().forEach(topic -> newestByTopic.put(topic.name(), mark));
         tables.values().forEach(this::passBarriers);
@@ -477,6 +496,9 @@ final class WholeEpochs {
             notePassed(followed, mark);
             held.add(record, null);
             applyUpTo(followed, record.partition(), -1);
+            if (mark != null && SharedCheckpoints.isShared(mark)) {
+                var unused = applyShared();
+            }
             return;
         }
         Transaction transaction = openByWriter
@@ -489,7 +511,7 @@ final class WholeEpochs {
         part.rows++;
         part.lastOffsets.put(record.partition(), record.offset());
         held.add(record, transaction);
-        applyComplete(mark.writer(), -1);
+        applyComplete(mark.writer());
         watch();
     }
 
@@ -498,7 +520,7 @@ final class WholeEpochs {
             followed.table.setEpoch(null);
             return;
         }
-        followed.passed.merge(mark.writer(), mark.epoch(), Math::max);
+        followed.pass(mark);
         for (TopicCount count : mark.topics()) {
             EpochHeader newest = newestByTopic.merge(count.topic(), mark, WholeEpochs::newer);
             Followed other = byTopic.get(count.topic());
@@ -525,22 +547,54 @@ final class WholeEpochs {
         resume();
     }
 
-    /** @param readEpoch up to which the writer's transactions are known to have been read, whatever is missing */
-    private synchronized void applyComplete(String writer, long readEpoch) {
+    private synchronized void applyComplete(String writer) {
         for (TreeMap<Long, Transaction> open = openByWriter.get(writer);
                 open != null;
                 open = openByWriter.get(writer)) {
             Transaction first = open.firstEntry().getValue();
-            if ((first.mark.epoch() > readEpoch && !isComplete(first)) || isBlocked(first)) {
+            if (!isReady(first, Set.of())) {
+                return;
+            } else if (!SharedCheckpoints.isShared(first.mark) || first.looks >= MAX_LOOKS) {
+                apply(List.of(first));
+            } else if (!applyShared()) {
                 return;
             }
-            open.pollFirstEntry();
-            if (open.isEmpty()) {
-                openByWriter.remove(writer);
-            }
-            apply(first);
-            first.applied.complete(null);
         }
+    }
+
+    /** Applies the oldest checkpoint of which all writers' transactions are complete. Returns whether there was one. */
+    private boolean applyShared() {
+        Map<EpochHeader, Transaction> ready = new LinkedHashMap<>();
+        for (TreeMap<Long, Transaction> open : openByWriter.values()) {
+            open.values().stream()
+                    .takeWhile(each -> isReady(each, open.keySet()))
+                    .forEach(each -> ready.put(each.mark, each));
+        }
+        List<EpochHeader> marks = ready.keySet().stream()
+                .sorted(Comparator.comparingLong(EpochHeader::epoch))
+                .toList();
+        Set<String> tried = new HashSet<>();
+        for (EpochHeader first : marks) {
+            List<EpochHeader> group =
+                    tried.add(first.writer()) ? SharedCheckpoints.groupOf(first, marks, this::lacks) : List.of();
+            if (!group.isEmpty()
+                    && (Objects.requireNonNull(ready.get(first)).looks > 0
+                            || SharedCheckpoints.isNext(group, this::lacks))) {
+                apply(group.stream().map(ready::get).toList());
+                var unused = applyShared(); // others may have waited behind these
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isReady(Transaction transaction, Set<Long> earlier) {
+        return (transaction.looks > 0 || isComplete(transaction, earlier)) && !isBlocked(transaction);
+    }
+
+    private boolean lacks(String topic, String writer, long epoch) {
+        Followed followed = byTopic.get(topic);
+        return followed != null && !followed.isLoading && !followed.hasPassed(writer, epoch);
     }
 
     private boolean isBlocked(Transaction transaction) {
@@ -550,14 +604,15 @@ final class WholeEpochs {
                                 .anyMatch(last -> part.getKey().isBlocked(last.getKey(), last.getValue())));
     }
 
-    private boolean isComplete(Transaction transaction) {
+    /** @param earlier the epochs of its writer that count as applied */
+    private boolean isComplete(Transaction transaction, Set<Long> earlier) {
         EpochHeader mark = transaction.mark;
         for (TopicCount count : mark.topics()) {
-            Followed followed = byTopic.get(count.topic());
-            if (followed != null && !followed.isLoading && !followed.hasPassed(mark.writer(), mark.epoch())) {
-                Part part = transaction.parts.get(followed);
+            if (lacks(count.topic(), mark.writer(), mark.epoch())) {
+                Part part = transaction.parts.get(byTopic.get(count.topic()));
                 if ((part == null ? 0 : part.rows) < count.rows()
-                        || !followed.hasPassed(mark.writer(), count.previousEpoch())) {
+                        || (lacks(count.topic(), mark.writer(), count.previousEpoch())
+                                && !earlier.contains(count.previousEpoch()))) {
                     return false;
                 }
             }
@@ -565,21 +620,37 @@ final class WholeEpochs {
         return !mark.topics().isEmpty();
     }
 
-    private void apply(Transaction transaction) {
-        EpochHeader mark = transaction.mark;
+    /** @param transactions oldest first; applied at one moment */
+    private void apply(List<Transaction> transactions) {
+        Set<ServedTable> changed = new LinkedHashSet<>();
+        for (Transaction transaction : transactions) {
+            EpochHeader mark = transaction.mark;
+            openByWriter.computeIfPresent(mark.writer(), (writer, open) -> {
+                open.remove(mark.epoch());
+                return open.isEmpty() ? null : open;
+            });
+            mark.topics().forEach(count -> newestByTopic.put(count.topic(), mark));
+            tablesOf(transaction).forEach(followed -> changed.add(followed.table));
+        }
+        ServedTable.commit(
+                List.copyOf(changed),
+                () -> transactions.forEach(transaction -> {
+                    for (Followed followed : tablesOf(transaction)) {
+                        followed.pass(transaction.mark);
+                        followed.table.setEpoch(transaction.mark.epoch());
+                    }
+                    transaction.parts.forEach((followed, part) ->
+                            part.lastOffsets.forEach((partition, last) -> applyUpTo(followed, partition, last)));
+                }));
+        transactions.forEach(transaction -> transaction.applied.complete(null));
+    }
+
+    private Set<Followed> tablesOf(Transaction transaction) {
         Set<Followed> tables = new LinkedHashSet<>(transaction.parts.keySet());
-        for (TopicCount count : mark.topics()) {
-            newestByTopic.put(count.topic(), mark);
+        for (TopicCount count : transaction.mark.topics()) {
             Optional.ofNullable(byTopic.get(count.topic())).ifPresent(tables::add);
         }
-        ServedTable.commit(tables.stream().map(followed -> followed.table).toList(), () -> {
-            for (Followed followed : tables) {
-                followed.passed.merge(mark.writer(), mark.epoch(), Math::max);
-                followed.table.setEpoch(mark.epoch());
-            }
-            transaction.parts.forEach((followed, part) ->
-                    part.lastOffsets.forEach((partition, last) -> applyUpTo(followed, partition, last)));
-        });
+        return tables;
     }
 
     /** Applies the records up to an offset, and those behind them that wait for nothing else. */
@@ -613,9 +684,19 @@ final class WholeEpochs {
             return;
         }
         var unused = readToEnd.apply(List.copyOf(byTopic.keySet())).thenRun(() -> {
-            watched.forEach(transaction -> applyComplete(transaction.mark.writer(), transaction.mark.epoch()));
+            applyRead(watched);
             watchAgain();
         });
+    }
+
+    /** These transactions and the earlier ones of their writers have been read, whatever is missing. */
+    private synchronized void applyRead(List<Transaction> read) {
+        Map<String, Long> epochs = new LinkedHashMap<>();
+        read.forEach(transaction -> epochs.merge(transaction.mark.writer(), transaction.mark.epoch(), Math::max));
+        open().stream()
+                .filter(transaction -> transaction.mark.epoch() <= epochs.getOrDefault(transaction.mark.writer(), -1L))
+                .forEach(transaction -> transaction.looks++);
+        epochs.keySet().forEach(this::applyComplete);
     }
 
     private synchronized void watchAgain() {

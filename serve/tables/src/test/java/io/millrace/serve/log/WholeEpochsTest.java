@@ -20,17 +20,20 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -96,6 +99,91 @@ class WholeEpochsTest implements TableTopics {
             assertThat(rows(moment)).isEqualTo(byEpoch.get(epoch == null ? 0 : epoch.intValue()));
         }
         assertThat(rows(tables.moment(tables.all()))).isEqualTo(Set.copyOf(model.values()));
+    }
+
+    /** Each key has one of four writers, and their transactions interleave in every partition. */
+    @Test
+    void everyMomentIsTheEndOfACheckpointOfAllWriters() {
+        Random random = new Random(23);
+        Map<Integer, Deque<Runnable>> partitions = new TreeMap<>();
+        Map<Integer, String> model = new HashMap<>();
+        Set<Set<String>> checkpoints = new HashSet<>(Set.of(Set.of()));
+        long[] before = {-1, -1, -1, -1};
+        for (int epoch = 1; epoch <= 300; epoch++) {
+            int[] left = random.ints(before.length, 0, 4).toArray();
+            List<String> headers = new ArrayList<>();
+            for (int writer = 0; writer < left.length; writer++) {
+                StringJoiner others = new StringJoiner(",");
+                for (int other = 0; other < left.length; other++) {
+                    if (other != writer && left[other] > 0) {
+                        others.add("job." + other + "=" + epoch);
+                    }
+                }
+                headers.add(" 0 a:%d:%d:job.%d:%d:%s"
+                        .formatted(
+                                before[writer],
+                                left[writer],
+                                writer,
+                                LongStream.of(before).max().orElseThrow(),
+                                others));
+            }
+            while (IntStream.of(left).sum() > 0) {
+                int writer = random.nextInt(left.length);
+                if (left[writer] > 0) {
+                    int key = writer + left.length * random.nextInt(10);
+                    String row = "{\"k\":%d,\"v\":%d}".formatted(key, epoch);
+                    left[writer]--;
+                    String header = "w" + writer + " " + epoch + (left[writer] == 0 ? headers.get(writer) : "");
+                    model.put(key, row);
+                    partitions
+                            .computeIfAbsent(key % 3, first -> new ArrayDeque<>())
+                            .add(() -> arrive("a", key, row, header));
+                    before[writer] = epoch;
+                }
+            }
+            checkpoints.add(Set.copyOf(model.values()));
+        }
+        Set<Set<String>> seen = new HashSet<>();
+        for (List<Deque<Runnable>> open = new ArrayList<>(partitions.values());
+                !open.isEmpty();
+                open.removeIf(Deque::isEmpty)) {
+            open.get(random.nextInt(open.size())).remove().run();
+            seen.add(rows(tables.moment(tables.all())));
+        }
+        assertThat(seen).isSubsetOf(checkpoints).hasSizeGreaterThan(100);
+        assertThat(rows(tables.moment(tables.all()))).isEqualTo(Set.copyOf(model.values()));
+    }
+
+    @Test
+    void aWriterThatWasKilledJoinsTheNextCheckpoint() {
+        arrive("a", 0, "{\"k\":0,\"v\":5}", "old0 5 0 a:-1:1:job.0:-1:job.1=5");
+        arrive("a", 0, "{\"k\":0,\"v\":8}", "new0 8 0 a:-1:1:job.0:-1:job.1=8");
+        assertThat(rows(tables.moment(tables.all()))).isEmpty();
+
+        arrive("a", 1, "{\"k\":1,\"v\":8}", "new1 8 0 a:-1:1:job.1:-1:job.0=8");
+
+        assertThat(rows(tables.moment(tables.all()))).containsOnly("{\"k\":0,\"v\":8}", "{\"k\":1,\"v\":8}");
+        assertThat(current(TOPICS)).isDone();
+    }
+
+    @Test
+    void aReaderThatHasNotSeenTheEarlierCheckpointsWaitsOnlyUntilItHasReadToTheEnd() {
+        arrive("a", 0, "{\"k\":0}", "w0 5 0 a:3:1:job.0:4:job.1=5");
+        arrive("a", 1, "{\"k\":1}", "w1 5 0 a:4:1:job.1:4:job.0=5");
+        assertThat(rows(tables.moment(tables.all()))).isEmpty();
+        later.remove().run();
+        later.remove().run();
+        assertThat(rows(tables.moment(tables.all()))).hasSize(2);
+    }
+
+    @Test
+    void aCheckpointWaitsForAMissingWriterOnlyForALimitedTime() {
+        arrive("a", 0, "{\"k\":0}", "w0 5 0 a:-1:1:job.0:-1:job.1=5");
+        for (int look = 0; look < WholeEpochs.MAX_LOOKS; look++) {
+            assertThat(rows(tables.moment(tables.all()))).isEmpty();
+            later.remove().run();
+        }
+        assertThat(rows(tables.moment(tables.all()))).containsExactly("{\"k\":0}");
     }
 
     @Test

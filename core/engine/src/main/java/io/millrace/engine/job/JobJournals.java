@@ -19,12 +19,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The {@linkplain JobPlan#journaledTables journals} of one pipeline. They are worked on in temporary files, and copied to the tail's blobs at
- * each checkpoint. They have exactly the output that is no longer pending.
+ * The {@linkplain JobPlan#journaledTables journals} of one pipeline in the tail, or those of one writer's keys. They are worked on in temporary files, and
+ * copied to a lane's blobs. They have exactly the output that is no longer pending.
  *
  * <p>The {@link DeliveryThread} appends. The task's thread calls the other methods while that is idle.
  */
-final class TailJournals implements AutoCloseable {
+final class JobJournals implements AutoCloseable {
     private final JobPlan plan;
     private final int pipeline;
     private final Blobs blobs;
@@ -35,13 +35,13 @@ final class TailJournals implements AutoCloseable {
     private record Journal(RowJournal rows, JournalCodec codec) {}
 
     /** @param hasRun whether the job has restored any epoch */
-    TailJournals(JobPlan plan, int pipeline, Blobs blobs, boolean hasRun) throws IOException {
+    JobJournals(JobPlan plan, int pipeline, List<String> tables, Blobs blobs, boolean hasRun) throws IOException {
         this.plan = plan;
         this.pipeline = pipeline;
         this.blobs = blobs;
         this.batches = plan.newCodec();
         this.files = load(blobs, BlobNames.journals(pipeline));
-        for (String table : plan.journaledTables(pipeline)) {
+        for (String table : tables) {
             JournalCodec codec = SinkJournals.codec(plan.graph(pipeline), table);
             RowJournal rows = new RowJournal(files, table, codec.layout());
             if (!hasRun && plan.pipeline(pipeline).position().epoch() == 0) {

@@ -1,0 +1,21 @@
+package io.millrace.app.deploy;
+
+import io.millrace.flink.cluster.FlinkCluster;
+import java.net.URI;
+import java.util.List;
+
+/**
+ * What the jar and the record of a job depend on in its cluster.
+ *
+ * @param libraries its class path
+ * @param parallelism of jobs that ask for none
+ */
+record JobPlace(URI address, List<String> libraries, int parallelism) {
+    static JobPlace of(URI address, FlinkCluster.Description there) {
+        return new JobPlace(address, there.libraries(), there.parallelism());
+    }
+
+    int workers(FlinkDeployer.Wishes wishes) {
+        return wishes.parallelism() == null ? parallelism : wishes.parallelism();
+    }
+}
