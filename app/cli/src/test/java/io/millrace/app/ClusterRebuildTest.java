@@ -52,10 +52,7 @@ class ClusterRebuildTest {
             assertThat(project.server().command("plan")).contains("No changes");
 
             project.editFilter(); // which the added view gets as a difference
-            try (CommandProcess killed = KilledAtStep.start(
-                    other, "versions caught up", 1, project.arguments(BOOKS, "--parallelism", "3"))) {
-                assertThat(killed.await(RunningFolder.LIMIT)).as(killed.err()).isEqualTo(137);
-            }
+            project.killDeploy(other, "versions caught up", BOOKS, "--parallelism", "3");
             project.awaitDeployed();
             flink.replaceTaskManager();
             project.assertRight();

@@ -97,13 +97,9 @@ class DeployedEditsTest {
             assertThat(flink.runningJobs()).hasSize(1);
             project.expireTransfers();
 
-            for (String step : List.of("job stopped", "state uploaded")) {
+            for (String step : List.of(MovingProject.REQUESTED, "job stopped", "state uploaded")) {
                 project.editTurnover();
-                try (CommandProcess killed = KilledAtStep.start(other, step, 1, deploy)) {
-                    assertThat(killed.await(RunningFolder.LIMIT))
-                            .as(killed.err())
-                            .isEqualTo(137);
-                }
+                project.killDeploy(other, step, BOOKS);
                 project.raiseFee();
                 project.awaitDeployed();
                 project.assertRight();

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.dataflow.Steps;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,8 +59,37 @@ class InterruptedMoveTest {
     private void kill(MovingProject project, String step, String place) throws Exception {
         project.expireTransfers();
         System.out.println("Killing a move to " + place + " at: " + step);
-        try (CommandProcess deploy = KilledAtStep.start(output, step, 1, project.arguments(FILES, "--to", place))) {
-            assertThat(deploy.await(RunningFolder.LIMIT)).as(deploy.err()).isEqualTo(137);
+        project.killDeploy(output, step, FILES, "--to", place);
+    }
+
+    @Test
+    void theLeaderMovesFilesAndWhoeverSurvivesFinishesIt() throws Exception {
+        try (FlinkProcesses flink = FlinkProcesses.start(state);
+                EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+                MovingProject project = MovingProject.inChildJvm(folder, "--broker", broker.bootstrapServers())) {
+            project.expireTransfers();
+            project.killDeploy(output, MovingProject.REQUESTED, FILES, "--to", flink.place());
+            project.killServer();
+            project.startServer();
+            project.awaitDeployed();
+            project.assertRight();
+            assertThat(flink.runningJobs()).hasSize(1);
+            assertThat(project.server().command("logs"))
+                    .contains("The interrupted 'millrace deploy' of books is finished");
+
+            project.expireTransfers();
+            CompletableFuture<CommandRun> back = CompletableFuture.supplyAsync(
+                    () -> project.tryDeploy(FILES, "--to", "here"), task -> new Thread(task).start());
+            RunningFolder.until("the leader has stopped the job", () -> Files.readString(
+                            folder.resolve(".millrace/deployed/books.json"))
+                    .contains("savepoint-"));
+            project.killServer();
+            assertThat(back.get().err())
+                    .contains("this command continues without it", "with the state that it had there");
+            project.startServer();
+            project.raiseFee();
+            project.assertRight();
+            assertThat(flink.runningJobs()).isEmpty();
         }
     }
 
@@ -92,7 +123,7 @@ class InterruptedMoveTest {
             }
         });
         try {
-            CommandRun run = project.tryDeploy(FILES, "--to", place);
+            CommandRun run = project.tryDeploy(FILES, MovingProject.withoutLeader("--to", place));
             assertThat(isKilled).as(run.err()).isTrue();
             project.startServer();
             project.raiseFee();

@@ -34,6 +34,9 @@ final class MovingProject implements AutoCloseable {
     private static final String KAFKA =
             "'connector' = 'kafka', 'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset', 'format' = 'json'";
 
+    /** The step after which the leader has all that it needs of a command. */
+    static final String REQUESTED = "deploy requested";
+
     private final Path folder;
     private final Callable<RunningFolder> servers;
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
@@ -159,6 +162,19 @@ final class MovingProject implements AutoCloseable {
         return CommandRun.of(arguments(files, options));
     }
 
+    /** Options with which {@code millrace deploy} does the work itself, since the leader lacks one of its variables. */
+    static String[] withoutLeader(String... options) {
+        return Stream.concat(Stream.of(options), Stream.of("--set", "unused=1")).toArray(String[]::new);
+    }
+
+    /** Kills a {@code millrace deploy} when it has made its request, or at a later step of one that does the work itself. */
+    void killDeploy(Path output, String step, List<String> files, String... options) throws Exception {
+        String[] line = arguments(files, step.equals(REQUESTED) ? options : withoutLeader(options));
+        try (CommandProcess deploy = KilledAtStep.start(output, step, 1, line)) {
+            assertThat(deploy.await(RunningFolder.LIMIT)).as(deploy.err()).isEqualTo(137);
+        }
+    }
+
     /** The command line of {@link #deploy}. */
     String[] arguments(List<String> files, String... options) {
         Stream<Path> paths =
@@ -194,6 +210,9 @@ final class MovingProject implements AutoCloseable {
     /** Waits until the server has finished the edit of a command that was killed. */
     void awaitDeployed() throws Exception {
         RunningFolder.until("no edit is being deployed", () -> {
+            if (Files.exists(folder.resolve(".millrace/deploy-request.json"))) {
+                return false;
+            }
             try (Stream<Path> files = Files.list(folder.resolve(".millrace/deployed"))) {
                 return files.noneMatch(file -> file.toString().endsWith(".follows"))
                         && !Files.exists(folder.resolve(".millrace/deploy.json"));

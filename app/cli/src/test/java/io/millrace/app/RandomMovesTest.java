@@ -1,7 +1,5 @@
 package io.millrace.app;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +20,7 @@ class RandomMovesTest {
     private static final List<List<String>> PARTS =
             List.of(PROJECT, BOOKS, List.of("copy"), List.of("audit"), List.of("books", "copy"));
     private static final List<String> KILLS = List.of(
+            MovingProject.REQUESTED,
             "job stopped",
             "state installed",
             "edit recorded",
@@ -29,8 +28,13 @@ class RandomMovesTest {
             "state uploaded",
             "job recorded",
             "job submitted");
-    private static final List<String> KILLS_OF_REBUILD =
-            List.of("job stopped", "move recorded", "job recorded", "job submitted", "versions caught up");
+    private static final List<String> KILLS_OF_REBUILD = List.of(
+            MovingProject.REQUESTED,
+            "job stopped",
+            "move recorded",
+            "job recorded",
+            "job submitted",
+            "versions caught up");
     private static final int STEPS = 6;
 
     @TempDir
@@ -55,12 +59,6 @@ class RandomMovesTest {
                     throw new AssertionError("Life " + seed + " has failed after " + history + "\n" + flink.log(), e);
                 }
             }
-        }
-    }
-
-    private void killDeploy(MovingProject project, String step) throws Exception {
-        try (CommandProcess deploy = KilledAtStep.start(other, step, 1, project.arguments(BOOKS))) {
-            assertThat(deploy.await(RunningFolder.LIMIT)).as(deploy.err()).isEqualTo(137);
         }
     }
 
@@ -119,14 +117,14 @@ class RandomMovesTest {
                     if (areBooksThere && choice == 7) {
                         project.deploy(BOOKS);
                     } else if (areBooksThere) {
-                        killDeploy(project, KILLS_OF_REBUILD.get(random.nextInt(KILLS_OF_REBUILD.size())));
+                        project.killDeploy(other, KILLS_OF_REBUILD.get(random.nextInt(KILLS_OF_REBUILD.size())), BOOKS);
                         project.awaitDeployed();
                     }
                 }
                 default -> {
                     project.editTurnover();
                     if (areBooksThere) {
-                        killDeploy(project, KILLS.get(random.nextInt(KILLS.size())));
+                        project.killDeploy(other, KILLS.get(random.nextInt(KILLS.size())), BOOKS);
                         project.assertDebits();
                         project.awaitDeployed();
                     }

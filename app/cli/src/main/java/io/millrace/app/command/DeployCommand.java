@@ -4,6 +4,7 @@ import io.millrace.access.AuditEntry;
 import io.millrace.access.AuditSpool;
 import io.millrace.app.control.BrokerLoginOption;
 import io.millrace.app.control.ServiceOptions;
+import io.millrace.app.deploy.DeployClient;
 import io.millrace.app.deploy.DeployedPipelines;
 import io.millrace.app.deploy.EarlierJob;
 import io.millrace.app.deploy.FlinkDeployer;
@@ -139,6 +140,12 @@ final class DeployCommand implements Callable<Integer> {
     /** Null unless the native engine was considered, and cannot be used. */
     private @Nullable String flinkSqlReason;
 
+    /** Moves the files to a session cluster, or with null back from it. */
+    @FunctionalInterface
+    private interface Move {
+        void to(@Nullable URI cluster) throws Exception;
+    }
+
     @Override
     public Integer call() throws Exception {
         Terminal terminal = new Terminal();
@@ -162,7 +169,7 @@ final class DeployCommand implements Callable<Integer> {
         String name = isProject ? Objects.toString(folder.getFileName(), "project") : nameIn(folder, first);
         String brokers = login.brokers(broker).orElseGet(() -> defaultBroker(folder, isProject ? null : name));
         Addresses addresses = new Addresses(brokers, registry == null ? FolderClaim.registry(folder) : registry);
-        try (JobOperation operation = JobOperation.begin(folder, terminal::say);
+        try (JobOperation operation = DeployClient.begin(folder, terminal::say);
                 Journal journal = new Journal(FolderClaim.journalToWrite(folder), List::of);
                 PipelineRuntime runtime = PipelineRuntime.create(brokers, terminal)) {
             Consumer<String> notices = text -> {
@@ -170,12 +177,16 @@ final class DeployCommand implements Callable<Integer> {
                 journal.write(name, text);
             };
             FlinkDeployer deployer = new FlinkDeployer(folder, runtime.userClasses(), notices);
-            JobDeployer jobs = new JobDeployer(
+            DeployClient client = new DeployClient(
+                    target(folder, name, isProject, addresses), runtime, notices, isAccepted, terminal::confirm);
+            JobDeployer jobs = client.deployer(operation);
+            FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes(addresses.log(), savepoints, parallelism, isAnew);
+            Move move = cluster -> client.run(
                     operation,
-                    target(folder, name, isProject, addresses),
-                    runtime,
-                    notices,
-                    harm -> agrees(harm, notices));
+                    jobs,
+                    cluster,
+                    wishes,
+                    AuditEntry.ofCommand("deploy", name, Objects.toString(cluster, HERE)));
             if (place == null && jobs.isOnKubernetes()) {
                 place = KUBERNETES;
             }
@@ -186,8 +197,12 @@ final class DeployCommand implements Callable<Integer> {
                     || (KUBERNETES.equals(place) && KubernetesFiles.hasFlinkSqlJar(outputFolder(), name));
             boolean mayBeHosted = engine != EngineChoice.FLINK && (isRequired || !isFlinkSql);
             if (HERE.equals(place) && jobs.place() != null) {
-                jobs.takeBack(isAnew);
-                AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, HERE));
+                if (jobs.isOnKubernetes()) { // the user acts meanwhile, for any length of time
+                    jobs.takeBack(isAnew);
+                    AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, HERE));
+                } else {
+                    move.to(null);
+                }
             } else if (HERE.equals(place) && known == null) {
                 terminal.say(name + " does not run on a cluster."); // the server may have undone an interrupted move
             } else if (isRequired && !mayBeHosted) {
@@ -198,7 +213,7 @@ final class DeployCommand implements Callable<Integer> {
                         null);
             } else if (HERE.equals(place)
                     || !mayBeHosted
-                    || !deployHosted(folder, name, jobs, known, isRequired, addresses)) {
+                    || !deployHosted(folder, name, jobs, known, isRequired, wishes, move)) {
                 deployAsFlinkSql(folder, name, deployer, addresses, runtime, notices);
             }
         }
@@ -255,7 +270,13 @@ final class DeployCommand implements Callable<Integer> {
 
     /** Returns false if the files have to run as Flink SQL. */
     private boolean deployHosted(
-            Path folder, String name, JobDeployer jobs, @Nullable URI known, boolean isRequired, Addresses addresses)
+            Path folder,
+            String name,
+            JobDeployer jobs,
+            @Nullable URI known,
+            boolean isRequired,
+            FlinkDeployer.Wishes wishes,
+            Move move)
             throws Exception {
         URI cluster = KUBERNETES.equals(place) ? null : cluster(known);
         String obstacle;
@@ -268,17 +289,14 @@ final class DeployCommand implements Callable<Integer> {
             obstacle = "it cannot be planned with the other files of " + folder + " (" + e.getMessage() + ")";
         }
         if (obstacle == null && cluster == null) {
-            obstacle = checkForFlinkSqlJobs(folder, jobs, isRequired, addresses.log());
+            obstacle = checkForFlinkSqlJobs(folder, jobs, isRequired, wishes.bootstrapServers());
         }
-        if (obstacle == null) {
-            FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes(addresses.log(), savepoints, parallelism, isAnew);
-            if (cluster == null) {
-                jobs.operator()
-                        .deploy(wishes, new KubernetesFiles.Places(image, jarUri), outputFolder(), this::writeManifest);
-            } else {
-                jobs.deploy(cluster, wishes);
-            }
-            AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, Objects.toString(cluster, KUBERNETES)));
+        if (obstacle == null && cluster == null) {
+            jobs.operator()
+                    .deploy(wishes, new KubernetesFiles.Places(image, jarUri), outputFolder(), this::writeManifest);
+            AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, KUBERNETES));
+        } else if (obstacle == null) {
+            move.to(cluster);
         } else if (isRequired) {
             throw new MillraceException(
                     ErrorCode.USAGE,

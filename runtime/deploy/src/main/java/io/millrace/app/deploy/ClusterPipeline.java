@@ -190,13 +190,15 @@ final class ClusterPipeline {
 
     /** Where it leaves state for its successor. A further attempt replaces what an earlier one has written. */
     String carryFolder() {
-        return savepointFolder(now, cluster) + "/millrace-state-" + now.progress().run();
+        return savepointFolder(now, cluster) + "/millrace-state-"
+                + now.progress().run();
     }
 
     /** Without a slash at its end. */
     static String savepointFolder(Deployment job, FlinkCluster cluster) {
         String savepoints = job.savepoints() == null ? cluster.describe().savepoints() : job.savepoints();
-        return Objects.requireNonNull(savepoints, "checked when it was deployed").replaceFirst("/+$", "");
+        return Objects.requireNonNull(savepoints, "checked when it was deployed")
+                .replaceFirst("/+$", "");
     }
 
     /** An abandoned export job may still wait for slots, and would fence the sinks' next writer when it starts. */

@@ -199,9 +199,10 @@ public final class DeployedPipelines extends RecordedPipelines {
 
     @Override
     public void lead(Project led, PipelineRuntime runtime, Consumer<String> newNotices) {
-        LocalServer.announce(project, led.states().root());
+        String settings = LocalServer.settings(led.variables(), led.states().addresses());
+        LocalServer.announce(project, led.states().root(), settings);
         notices = newNotices;
-        follower = new JobFollower(led, runtime, newNotices);
+        follower = new JobFollower(led, runtime, settings, newNotices);
     }
 
     @Override
@@ -351,6 +352,9 @@ public final class DeployedPipelines extends RecordedPipelines {
                     null);
         }
         try (operation) {
+            if (!LocalServer.takesRequests(folder)) {
+                new RequestFiles(folder).removeRequest(); // or the next leader would undo this with an older command
+            }
             return apply(operation, new Deployments(folder), name, action);
         }
     }

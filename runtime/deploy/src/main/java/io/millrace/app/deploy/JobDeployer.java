@@ -1,6 +1,5 @@
 package io.millrace.app.deploy;
 
-import java.util.stream.IntStream;
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.pipeline.Addresses;
@@ -24,6 +23,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ public final class JobDeployer {
     }
 
     /** @param consent gets a description of a harm, and says whether the user accepts it */
-    public JobDeployer(
+    JobDeployer(
             JobOperation operation,
             Target target,
             PipelineRuntime runtime,
@@ -101,8 +101,11 @@ public final class JobDeployer {
         return files.obstacle(() -> new FlinkCluster(address).describe().hosts());
     }
 
-    /** Starts the job, or changes the one that runs. There must be no {@link #obstacle}. */
-    public void deploy(URI address, FlinkDeployer.Wishes given) throws Exception {
+    /** Starts the job, or changes the one that runs. There must be no {@link #obstacle}.
+     *
+     * @param isAwaited whether the command still runs. Without it, an edit goes on only while its files stay the same
+     */
+    void deploy(URI address, FlinkDeployer.Wishes given, BooleanSupplier isAwaited) throws Exception {
         List<Deployment> running = files.started();
         Deployment edited = !given.isAnew()
                         && running.size() == 1
@@ -117,18 +120,26 @@ public final class JobDeployer {
         }
         boolean isInterrupted = false;
         try {
-            apply(address, given, () -> true);
+            apply(
+                    address,
+                    given,
+                    () -> isAwaited.getAsBoolean()
+                            || (edited != null && folder.text(edited, Deployments.Mark.FOLLOWS) != null));
         } catch (InterruptedException e) {
             isInterrupted = true;
             throw e;
         } finally {
-            if (edited != null && !isInterrupted) {
+            if (edited != null && !isInterrupted && !Thread.currentThread().isInterrupted()) {
                 folder.set(edited, Deployments.Mark.FOLLOWS, null);
             }
         }
     }
 
-    /** The same for the leader, if the files are still those for which the job was marked. With other files, the server decides again. */
+    String digestOfFiles() {
+        return files.pipelines().digestOfFiles();
+    }
+
+    /** Deploys a marked job, if the files are still those for which the job was marked. With other files, the server decides again. */
     void follow(Deployment job, String digest, String broker) throws Exception {
         if (files.pipelines().digestOfFiles().equals(digest)) {
             apply(
@@ -168,8 +179,7 @@ public final class JobDeployer {
         FlinkDeployer.Wishes wishes = files.withEarlier(new FlinkDeployer.Wishes(broker, null, null, false));
         folder.set(running, Deployments.Mark.FOLLOWS, files.pipelines().digestOfFiles());
         Map<String, JobStart.Origin> carried = handover.fetchState(job, staying, Set.of());
-        Deployment rest =
-                shrink(job.now(), carried, scripts, some -> files.record(some, place, wishes));
+        Deployment rest = shrink(job.now(), carried, scripts, some -> files.record(some, place, wishes));
         folder.save(rest.editing(
                 Stream.concat(rest.files().stream(), joining.values().stream())
                         .distinct()
@@ -221,7 +231,7 @@ public final class JobDeployer {
             return;
         }
         Deployment rest = takeBackForEdit(running, scripts, wishes.parallelism(), records);
-        Map<String, PlannedScript> moving = files.awaitLocalState(rest);
+        Map<String, PlannedScript> moving = files.awaitLocalState(rest, isWanted);
         if (rest == null) {
             moveOut(records.of(moving), false, Map.of());
         } else if (files.areAllIn(rest, moving) && !running.get(0).jar().equals(rest.jar())) {
@@ -308,7 +318,8 @@ public final class JobDeployer {
         JobSpec spec = folder.spec(job);
         List<JobSpec.Pipeline> wanted = files.withWriters(spec, parallelism).pipelines();
         return IntStream.range(0, wanted.size())
-                .anyMatch(index -> wanted.get(index).writers() > spec.pipelines().get(index).writers());
+                .anyMatch(index -> wanted.get(index).writers()
+                        > spec.pipelines().get(index).writers());
     }
 
     /**

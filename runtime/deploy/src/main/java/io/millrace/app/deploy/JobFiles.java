@@ -1,7 +1,5 @@
 package io.millrace.app.deploy;
 
-import io.millrace.engine.job.WriterLayout;
-import io.millrace.engine.job.JobPlan;
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.job.KafkaJobLog;
@@ -16,6 +14,8 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
 import io.millrace.engine.job.JobPipeline;
+import io.millrace.engine.job.JobPlan;
+import io.millrace.engine.job.WriterLayout;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.flink.job.JobJar;
 import io.millrace.planner.result.PlannedScript;
@@ -38,6 +38,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -329,8 +330,10 @@ final class JobFiles {
      * Waits until {@code millrace up} runs the present SQL of the pipelines, and returns that of all.
      *
      * @param rest the job that still has some of them; null if there is none
+     * @param isWanted ends the wait with an error if it says no
      */
-    Map<String, PlannedScript> awaitLocalState(@Nullable Deployment rest) throws InterruptedException {
+    Map<String, PlannedScript> awaitLocalState(@Nullable Deployment rest, BooleanSupplier isWanted)
+            throws InterruptedException {
         assume(rest); // the state that has come back has its own plans
         Map<String, PlannedScript> all = plan();
         Map<String, PlannedScript> scripts = new LinkedHashMap<>(all);
@@ -339,7 +342,9 @@ final class JobFiles {
         for (List<String> lacking = lackingState(scripts); !lacking.isEmpty(); lacking = lackingState(scripts)) {
             boolean isPrepared = lacking.stream()
                     .anyMatch(each -> project.states().isNext(each, Objects.requireNonNull(scripts.get(each))));
-            if (!LocalServer.acknowledges(project.folder()) || (!isPrepared && progress.hasTaken(PATIENCE))) {
+            if (!LocalServer.acknowledges(project.folder())
+                    || (!isPrepared && progress.hasTaken(PATIENCE))
+                    || !isWanted.getAsBoolean()) {
                 throw new MillraceException(
                         ErrorCode.UNAVAILABLE,
                         "'millrace up' does not run the present SQL of " + String.join(", ", lacking),
@@ -385,7 +390,8 @@ final class JobFiles {
             try {
                 writers = WriterLayout.maxWriters(plan, all.size(), workers);
             } catch (MillraceException e) {
-                notices.accept("Warning: a single task writes the tables of " + each.name() + ", because their constraints cannot be read from here: " + e.getMessage());
+                notices.accept("Warning: a single task writes the tables of " + each.name()
+                        + ", because their constraints cannot be read from here: " + e.getMessage());
             }
             all.add(each.withWriters(writers));
         }
@@ -393,17 +399,16 @@ final class JobFiles {
     }
 
     /** Writes the jar, and returns the record for it. */
-    Deployment record(
-            Map<String, PlannedScript> scripts, JobPlace place, FlinkDeployer.Wishes wishes)
+    Deployment record(Map<String, PlannedScript> scripts, JobPlace place, FlinkDeployer.Wishes wishes)
             throws IOException {
         return record(spec(scripts, Map.of()), place, wishes);
     }
 
-    Deployment record(JobSpec spec, JobPlace place, FlinkDeployer.Wishes wishes)
-            throws IOException {
+    Deployment record(JobSpec spec, JobPlace place, FlinkDeployer.Wishes wishes) throws IOException {
         String broker = spec.broker();
         String jar = Deployments.jarName(name, UUID.randomUUID().toString());
-        ClusterJar.of(withWriters(spec, place.workers(wishes)), runtime, place.libraries()).write(folder.jar(jar));
+        ClusterJar.of(withWriters(spec, place.workers(wishes)), runtime, place.libraries())
+                .write(folder.jar(jar));
         return new Deployment(
                         name,
                         place.address().toString(),

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deploys, in the leader, the jobs that are {@linkplain Deployments.Mark#FOLLOWS marked to follow} a migration, DDL or the edit of a killed command. It accepts no loss,
+ * Deploys in the leader, one operation at a time: first what a command {@linkplain RequestExecutor requests}, and then the jobs that are {@linkplain Deployments.Mark#FOLLOWS marked to follow} a migration, DDL or the edit of a killed command. For these it accepts no loss,
  * and leaves a stopped job alone. The mark stays until the job has its new SQL, so another leader continues after a kill.
  */
 final class JobFollower implements AutoCloseable {
@@ -34,6 +34,7 @@ final class JobFollower implements AutoCloseable {
     private final Project project;
     private final PipelineRuntime runtime;
     private final Deployments folder;
+    private final RequestExecutor requests;
     private final Consumer<String> notices;
 
     /** By job, while it is marked. */
@@ -49,16 +50,23 @@ final class JobFollower implements AutoCloseable {
             @Nullable Long dueNanos,
             @Nullable String problem) {}
 
-    JobFollower(Project project, PipelineRuntime runtime, Consumer<String> notices) {
+    JobFollower(Project project, PipelineRuntime runtime, String settings, Consumer<String> notices) {
+        this.requests = new RequestExecutor(project, runtime, settings, notices);
         this.project = project;
         this.runtime = runtime;
         this.folder = new Deployments(project.folder());
         this.notices = notices;
     }
 
-    /** Begins to deploy a marked job, unless one is being deployed. */
+    /** Begins the next operation, unless one is under way. */
     synchronized void look() {
         if (isClosed || (thread != null && thread.isAlive())) {
+            return;
+        } else if (requests.hasRequest()) {
+            // Until the server has announced itself, an operation would not wait for it to release pipelines.
+            if (LocalServer.acknowledges(project.folder())) {
+                thread = Threads.startDaemon("deploy-request", requests::run);
+            }
             return;
         }
         List<Deployment> jobs = folder.readable();

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right to change a project's deployments, which one command has at a time. It records which jobs are to run, before it stops any. Whoever
+ * The right to change a project's deployments, which the leader or one command has at a time. It records which jobs are to run, before it stops any. Whoever
  * ends the operation, the command or after a kill the server, undoes a handover that has not reached its job, and starts those jobs again.
  */
 public final class JobOperation implements AutoCloseable {
@@ -35,8 +35,10 @@ public final class JobOperation implements AutoCloseable {
     private final @Nullable FileChannel lock;
 
     private final Deployments folder;
-    private final Consumer<String> notices;
     private final Map<String, String> runs = new TreeMap<>();
+    private Consumer<String> notices;
+    private boolean isFinished;
+    private boolean isClosed;
 
     /**
      * The file {@code .millrace/deploy.json}.
@@ -195,18 +197,34 @@ public final class JobOperation implements AutoCloseable {
         }
     }
 
-    /** The intent stays if a job cannot be started, so that the next operation tries again. */
-    @Override
-    public void close() {
-        if (lock == null) {
+    /** Where its notices go from now on. */
+    void reportTo(Consumer<String> others) {
+        notices = others;
+    }
+
+    /** Ends it, but keeps the lock. The intent stays if a job cannot be started, so that the next operation tries again. */
+    void finish() {
+        if (lock == null || isFinished) {
             return;
         }
+        isFinished = true;
         try {
             undoHandOvers();
             restartJobs();
             Files.deleteIfExists(intentFile(marks));
         } catch (IOException e) {
             throw failure(marks, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (lock == null || isClosed) {
+            return;
+        }
+        isClosed = true;
+        try {
+            finish();
         } finally {
             release(marks, lock);
         }

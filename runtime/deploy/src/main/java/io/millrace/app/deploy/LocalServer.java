@@ -1,33 +1,47 @@
 package io.millrace.app.deploy;
 
+import io.millrace.app.pipeline.Addresses;
+import io.millrace.app.pipeline.UserLibraries;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
+import io.millrace.data.BrokerLogins;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the last {@code millrace up} of a folder has left for {@code millrace deploy}, in {@code .millrace/states.json}.
  *
  * @param pid its process id
  * @param states the folder with the state of its pipelines; relative if it is within the project
+ * @param settings see {@link #settings(Map, Addresses)}; null from a release that carries out no {@link DeployRequest}
  */
-record LocalServer(int version, long pid, String states) {
+record LocalServer(
+        int version, long pid, String states, @Nullable String settings) {
     private static final int VERSION = 1;
 
     private static Path file(Path project) {
         return FolderClaim.marks(project).resolve("states.json");
     }
 
-    static void announce(Path project, Path states) {
+    static void announce(Path project, Path states, String settings) {
         Path root = project.toAbsolutePath().normalize();
         Path absolute = states.toAbsolutePath().normalize();
         Path stored = absolute.startsWith(root) ? root.relativize(absolute) : absolute;
-        LocalServer server = new LocalServer(VERSION, ProcessHandle.current().pid(), stored.toString());
+        LocalServer server = new LocalServer(VERSION, ProcessHandle.current().pid(), stored.toString(), settings);
         try {
             AtomicFile.write(file(project), Json.mapper().writeValueAsBytes(server));
         } catch (IOException e) {
@@ -61,8 +75,44 @@ record LocalServer(int version, long pid, String states) {
 
     /** Whether a process runs the project that acknowledges deployments; those of earlier releases do not. */
     static boolean acknowledges(Path project) {
-        return read(project)
-                .flatMap(server -> FolderClaim.find(project).filter(place -> place.pid() == server.pid()))
-                .isPresent();
+        return running(project).isPresent();
+    }
+
+    static boolean takesRequests(Path project) {
+        return running(project).map(LocalServer::settings).isPresent();
+    }
+
+    /** Whether it would also build the same job as a process with these settings and addresses. */
+    static boolean takesRequests(Path project, String settings, Addresses addresses) {
+        return running(project)
+                        .filter(server -> settings.equals(server.settings()))
+                        .isPresent()
+                && addresses.equals(new Addresses(FolderClaim.broker(project), FolderClaim.registry(project)));
+    }
+
+    private static Optional<LocalServer> running(Path project) {
+        return read(project).filter(server -> FolderClaim.find(project)
+                .filter(place -> place.pid() == server.pid())
+                .isPresent());
+    }
+
+    /** A digest of all that a job of this process depends on, besides the project's files and the addresses, which a restart may change. */
+    static String settings(Map<String, String> variables, Addresses addresses) {
+        List<Path> code = new ArrayList<>(UserLibraries.findJars());
+        code.add(Path.of(URI.create(LocalServer.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString())));
+        String all = List.of(
+                        new TreeMap<>(variables),
+                        new TreeMap<>(BrokerLogins.written(addresses.log())),
+                        ZoneId.systemDefault(),
+                        code.stream()
+                                .map(jar -> jar + " " + jar.toFile().lastModified())
+                                .toList())
+                .toString();
+        return UUID.nameUUIDFromBytes(addresses.meaning(all).getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 }

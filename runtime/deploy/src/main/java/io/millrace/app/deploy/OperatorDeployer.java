@@ -202,7 +202,10 @@ public final class OperatorDeployer {
                 takeBack(old, true);
             }
         }
-        Deployment written = files.record(isAnew ? scripts : files.awaitLocalState(null), new JobPlace(ADDRESS, List.of(), 1), wishes)
+        Deployment written = files.record(
+                        isAnew ? scripts : files.awaitLocalState(null, () -> true),
+                        new JobPlace(ADDRESS, List.of(), 1),
+                        wishes)
                 .with(new Deployment.Operator(places.image(), places.jarUri(), 0, true));
         Deployment next = isAnew ? folder.fromScratch(written) : written;
         folder.save(next);

@@ -1,6 +1,5 @@
 package io.millrace.app.deploy;
 
-import org.jspecify.annotations.Nullable;
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.job.KafkaJobLog;
@@ -27,6 +26,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Copies the state of pipelines from their folders into a job of the native engine, and back. Both leave their origin as it is. */
 final class StateMoves {
@@ -87,7 +87,11 @@ final class StateMoves {
             JobPlan target = plan.from(spec.allNames().stream()
                     .map(name -> Objects.requireNonNull(origins.get(name)).position())
                     .toList());
-            StateUpload upload = new StateUpload(log, deployment.name(), () -> TransferFolder.forImport(deployment, folder.jar(deployment.jar())), notices);
+            StateUpload upload = new StateUpload(
+                    log,
+                    deployment.name(),
+                    () -> TransferFolder.forImport(deployment, folder.jar(deployment.jar())),
+                    notices);
             for (Map.Entry<Integer, SettledState> each : opened.entrySet()) {
                 new StateImport(target, each.getKey(), each.getValue()).write(upload);
             }
@@ -190,7 +194,8 @@ final class StateMoves {
         }
         JobStart.Carry carry = staying.isEmpty() ? null : new JobStart.Carry(job.carryFolder(), staying, replaced);
         String attempt = UUID.randomUUID().toString().substring(0, 8);
-        boolean returnsAny = stopped.pipelines().stream().anyMatch(each -> !staying.contains(each) && !replaced.contains(each));
+        boolean returnsAny =
+                stopped.pipelines().stream().anyMatch(each -> !staying.contains(each) && !replaced.contains(each));
         TransferFolder attempts = returnsAny ? TransferFolder.forReturn(stopped) : null;
         TransferFolder shared = attempts == null ? null : attempts.child(attempt);
         try (StateDownload download = openDownload(stopped, attempt, "", shared)) {

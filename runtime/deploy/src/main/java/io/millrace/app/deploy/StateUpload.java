@@ -27,7 +27,8 @@ final class StateUpload implements Consumer<byte[]> {
     private long count;
 
     /** @param folders asked at most once */
-    StateUpload(KafkaJobLog log, String job, Supplier<@Nullable TransferFolder> folders, Consumer<String> notices) throws InterruptedException {
+    StateUpload(KafkaJobLog log, String job, Supplier<@Nullable TransferFolder> folders, Consumer<String> notices)
+            throws InterruptedException {
         this.log = log;
         this.topic = log.createImport();
         this.job = job;
@@ -44,7 +45,9 @@ final class StateUpload implements Consumer<byte[]> {
             folder = folders.get();
             files = folder == null ? null : new ChunkFiles(folder, this::send);
             notices.accept("The state of " + job + " moves through "
-                    + (folder == null ? "the broker, because this machine does not share the folder for savepoints with the cluster" : folder)
+                    + (folder == null
+                            ? "the broker, because this machine does not share the folder for savepoints with the cluster"
+                            : folder)
                     + ".");
         }
         try {

@@ -1,10 +1,10 @@
 package io.millrace.app.deploy;
 
-import io.millrace.data.MillraceException;
+import io.millrace.app.job.JobMain;
 import io.millrace.base.FileTrees;
 import io.millrace.connect.file.FileLocation;
+import io.millrace.data.MillraceException;
 import io.millrace.engine.job.CarriedState;
-import io.millrace.app.job.JobMain;
 import io.millrace.flink.cluster.FlinkCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +53,8 @@ record TransferFolder(String location) implements CarriedState.Folder {
         try {
             if (savepoint.contains("/")) {
                 new TransferFolder(savepoint).open("_metadata").close();
-                return new TransferFolder(savepoint.substring(0, savepoint.lastIndexOf('/')) + "/millrace-return-" + job.progress().run());
+                return new TransferFolder(savepoint.substring(0, savepoint.lastIndexOf('/')) + "/millrace-return-"
+                        + job.progress().run());
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("The savepoint of {} cannot be read here.", job.name(), e);
@@ -77,7 +78,8 @@ record TransferFolder(String location) implements CarriedState.Folder {
     }
 
     private static String importLocation(Deployment job) {
-        return ClusterPipeline.savepointFolder(job, new FlinkCluster(job.address())) + "/millrace-import-" + job.progress().run();
+        return ClusterPipeline.savepointFolder(job, new FlinkCluster(job.address())) + "/millrace-import-"
+                + job.progress().run();
     }
 
     TransferFolder child(String name) {

@@ -1,9 +1,8 @@
 package io.millrace.app.job;
 
-import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
-import java.io.FileNotFoundException;
 import io.millrace.data.Secrets;
 import io.millrace.engine.job.JobPlan;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,6 +24,7 @@ import org.apache.flink.core.execution.CheckpointingMode;
 import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 
 /** The main class of a job's jar. It submits the chain conductor, stages, writers, tail. */
 public final class JobMain {
@@ -53,7 +53,7 @@ public final class JobMain {
                         .orElseThrow(() -> new IllegalArgumentException("Submit this jar with 'millrace deploy'.")),
                 option(cluster, JobStart.EXPORT_OPTION).orElse(null),
                 option(cluster, JobStart.CARRY_OPTION).orElse(null),
- option(cluster, JobStart.RETURN_OPTION).orElse(null));
+                option(cluster, JobStart.RETURN_OPTION).orElse(null));
         flink.configure(settings(submission, cluster));
         int lanes = submission.plan().lanes().total();
         flink.setMaxParallelism(lanes)
@@ -69,7 +69,8 @@ public final class JobMain {
     /** The client asks only for the plan of this job, so it never runs. */
     private static void probe(StreamExecutionEnvironment flink, SharedFolder folder) throws Exception {
         if (!folder.has(PROBE_FILE)) {
-            throw new FileNotFoundException(folder + " is not shared with 'millrace deploy', which uses the broker instead");
+            throw new FileNotFoundException(
+                    folder + " is not shared with 'millrace deploy', which uses the broker instead");
         }
         flink.fromData(0).sinkTo(new DiscardingSink<>());
         var unused = flink.executeAsync();

@@ -28,7 +28,11 @@ import org.jspecify.annotations.Nullable;
  * @param pipelines by name
  * @param imports the shared folder with the {@link io.millrace.engine.job.ChunkFiles} of its state; null if the broker has all of it
  */
-public record JobStart(String run, long importCount, Map<String, Origin> pipelines, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String imports) {
+public record JobStart(
+        String run,
+        long importCount,
+        Map<String, Origin> pipelines,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String imports) {
     /** The option of Flink that has it, as JSON. */
     public static final String OPTION = "millrace.job.start";
 

@@ -1,19 +1,19 @@
 package io.millrace.app.job;
 
-import io.millrace.engine.job.StateExchange;
-import java.util.Optional;
 import io.millrace.base.Json;
 import io.millrace.engine.job.BlobStore;
 import io.millrace.engine.job.CarriedInput;
 import io.millrace.engine.job.CarriedState;
 import io.millrace.engine.job.JobLog;
 import io.millrace.engine.job.JobPlan;
+import io.millrace.engine.job.StateExchange;
 import io.millrace.spill.MemoryBudget;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 record Submission(
         String start,
         @Nullable String exportTopic,
-        @Nullable String carry, @Nullable String returns) implements Serializable {
+        @Nullable String carry,
+        @Nullable String returns) implements Serializable {
     /** By start. A job has a class loader of its own, so this has what its tasks in one process share. */
     private static final Map<String, Loaded> LOADED = new HashMap<>();
 

@@ -1,12 +1,12 @@
 package io.millrace.app.job;
 
-import io.millrace.engine.job.WriterTask;
 import io.millrace.engine.job.BlobStore;
 import io.millrace.engine.job.Frames;
 import io.millrace.engine.job.JobPlan;
 import io.millrace.engine.job.JobTask;
 import io.millrace.engine.job.Stage;
 import io.millrace.engine.job.Tail;
+import io.millrace.engine.job.WriterTask;
 import io.millrace.engine.run.Lanes;
 import java.io.IOException;
 import java.nio.ByteBuffer;

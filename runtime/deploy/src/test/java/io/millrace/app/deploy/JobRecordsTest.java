@@ -100,6 +100,20 @@ class JobRecordsTest {
     }
 
     @Test
+    void readsAJobWithSeveralWritersWhoseStateIsInSharedStorage() throws IOException {
+        JobStart start = Json.mapper().readValue("""
+                {"run": "r", "importCount": 3, "pipelines": {}, "imports": "s3://b/millrace-import-r"}""", JobStart.class);
+        JobSpec spec = JobSpec.parse("""
+                {"name": "books", "broker": "b:1", "login": {}, "timeZone": "UTC", "pipelines": [{"name": "debits", "writers": 4}, {"name": "credits"}]}""");
+
+        assertThat(start.imports()).isEqualTo("s3://b/millrace-import-r");
+        assertThat(spec.pipelines()).extracting(JobSpec.Pipeline::writers).containsExactly(4, 1);
+        assertThat(new JobStart("r", 0, Map.of()).toOption())
+                .as("the jars of earlier releases refuse it")
+                .doesNotContain("imports");
+    }
+
+    @Test
     void readsAJobOnKubernetesAndWritesItsManifest() throws IOException {
         Deployment job = Json.mapper().readValue("""
                 {"name": "books", "cluster": "kubernetes", "jobId": "books-89abcdef", "jar": "books-0123abcd.jar", "isStopped": false, "savepoint": null,
