@@ -10,12 +10,16 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
@@ -74,8 +78,11 @@ final class ProgramLibraries {
                         Attributes.Name.CLASS_PATH,
                         jars.stream().sorted().map(folder::concat).collect(Collectors.joining(" ")));
         try (OutputStream out = Files.newOutputStream(file);
-                JarOutputStream jar = new JarOutputStream(out, manifest)) {
-            jar.finish();
+                JarOutputStream jar = new JarOutputStream(out)) {
+            JarEntry entry = new JarEntry(JarFile.MANIFEST_NAME);
+            entry.setTimeLocal(LocalDateTime.ofInstant(PackedFile.TIME, ZoneOffset.UTC));
+            jar.putNextEntry(entry);
+            manifest.write(jar);
         }
     }
 

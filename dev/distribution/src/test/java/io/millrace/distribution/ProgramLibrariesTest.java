@@ -87,6 +87,9 @@ class ProgramLibrariesTest {
                 new JarFile(prepare().resolve("optional-libraries.jar").toFile())) {
             assertThat(jar.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH))
                     .isEqualTo("optional/client-4.jar optional/codec-5-linux.jar");
+            assertThat(jar.getEntry(JarFile.MANIFEST_NAME).getTimeLocal())
+                    .as("a time that does not change from build to build")
+                    .isEqualTo("2026-01-01T00:00:00");
         }
     }
 }
