@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("programs")
 class RandomClusterChangesTest {
     private static final int STEPS = 6;
+    private static final List<Step> CHOICES = List.of(Step.values());
 
     private static final String CLICKS = """
             SET 'execution.checkpointing.interval' = '300 ms';
@@ -129,7 +130,7 @@ class RandomClusterChangesTest {
             addRowsAndCompare();
             up.expire("clicks"); // only the state has the totals from now on
             while (history.size() < STEPS) {
-                Step step = hasJob ? Step.values()[random.nextInt(Step.values().length)] : Step.DEPLOY;
+                Step step = hasJob ? CHOICES.get(random.nextInt(CHOICES.size())) : Step.DEPLOY;
                 history.add(step);
                 take(step);
                 addRowsAndCompare();
