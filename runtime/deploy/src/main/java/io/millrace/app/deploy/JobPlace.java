@@ -1,5 +1,6 @@
 package io.millrace.app.deploy;
 
+import io.millrace.data.Limits;
 import io.millrace.flink.cluster.FlinkCluster;
 import java.net.URI;
 import java.util.List;
@@ -15,7 +16,8 @@ record JobPlace(URI address, List<String> libraries, int parallelism) {
         return new JobPlace(address, there.libraries(), there.parallelism());
     }
 
+    /** Shards are split only for a parallelism that the user has asked for. */
     int workers(FlinkDeployer.Wishes wishes) {
-        return wishes.parallelism() == null ? parallelism : wishes.parallelism();
+        return wishes.parallelism() == null ? Math.min(parallelism, Limits.SHARDS) : wishes.parallelism();
     }
 }
