@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * The state of pipelines on its way from one job to the next, in storage that all tasks share. Each task writes and reads only its own lanes.
  * Both jobs must have the same number of lanes. A source that was {@linkplain TableLink linked} must be so again.
  *
- * <p>There is a file {@code PIPELINE-PLACE-LANE} for each pipeline, stage and lane, and {@code PIPELINE-journals} for the tail, and {@code PIPELINE-journals-WRITER} for each of several writers. Each has a version, then pieces of blobs, each with its name and
- * length, then an empty name and a CRC32C. The blobs are those of a state folder, so that a later release can read them.
+ * <p>There is a file {@code PIPELINE-PLACE-LANE} for each pipeline, stage and lane, {@code PIPELINE-journals} for the tail, and {@code
+ * PIPELINE-journals-WRITER} for each of several writers. Each has a version, then pieces of blobs, each with its name and length, then an empty name
+ * and a CRC32C. The blobs are those of a state folder, so that a later release can read them.
  */
 public final class CarriedState {
     private static final int VERSION = 1;

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The compiled pipelines of a job, and where their instances run. Immutable; the tasks of a process share it.
  *
- * <p>An epoch passes through <em>stages</em>, the {@linkplain WriterTask writers} if there are any, and then the tail. All splits that are read from outside run in stage 0. A pipeline that
+ * <p>An epoch passes through <em>stages</em>, the {@linkplain WriterTask writers} if there are any, and then the tail.
+ * All splits that are read from outside run in stage 0. A pipeline that
  * {@linkplain TableLink reads tables of the job} begins in the stage behind their sinks, and each of its levels is a further stage.
  */
 public final class JobPlan {

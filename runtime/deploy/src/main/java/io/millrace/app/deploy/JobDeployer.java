@@ -101,7 +101,8 @@ public final class JobDeployer {
         return files.obstacle(() -> new FlinkCluster(address).describe().hosts());
     }
 
-    /** Starts the job, or changes the one that runs. There must be no {@link #obstacle}.
+    /**
+     * Starts the job, or changes the one that runs. There must be no {@link #obstacle}.
      *
      * @param isAwaited whether the command still runs. Without it, an edit goes on only while its files stay the same
      */

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deploys in the leader, one operation at a time: first what a command {@linkplain RequestExecutor requests}, and then the jobs that are {@linkplain Deployments.Mark#FOLLOWS marked to follow} a migration, DDL or the edit of a killed command. For these it accepts no loss,
- * and leaves a stopped job alone. The mark stays until the job has its new SQL, so another leader continues after a kill.
+ * Deploys in the leader, one operation at a time: first what a command {@linkplain RequestExecutor requests}, and then the jobs that are
+ * {@linkplain Deployments.Mark#FOLLOWS marked to follow} a migration, DDL or the edit of a killed command. For these it accepts no loss, and leaves
+ * a stopped job alone. The mark stays until the job has its new SQL, so another leader continues after a kill.
  */
 final class JobFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobFollower.class);

@@ -8,18 +8,20 @@ import io.millrace.data.BrokerLogins;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.server.project.FolderClaim;
+import java.io.File;
 import java.io.IOException;
-import java.net.URI;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.CodeSource;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,21 +100,31 @@ record LocalServer(
 
     /** A digest of all that a job of this process depends on, besides the project's files and the addresses, which a restart may change. */
     static String settings(Map<String, String> variables, Addresses addresses) {
-        List<Path> code = new ArrayList<>(UserLibraries.findJars());
-        code.add(Path.of(URI.create(LocalServer.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toString())));
         String all = List.of(
                         new TreeMap<>(variables),
                         new TreeMap<>(BrokerLogins.written(addresses.log())),
                         ZoneId.systemDefault(),
-                        code.stream()
-                                .map(jar -> jar + " " + jar.toFile().lastModified())
+                        Stream.concat(
+                                        ownJars(),
+                                        UserLibraries.findJars().stream().map(Path::toFile))
+                                .map(jar -> jar + " " + jar.length() + " " + jar.lastModified())
                                 .toList())
                 .toString();
         return UUID.nameUUIDFromBytes(addresses.meaning(all).getBytes(StandardCharsets.UTF_8))
                 .toString();
+    }
+
+    /** Those beside the one with this class, which an upgrade may have replaced since the server started. None if it is not in a plain jar. */
+    private static Stream<File> ownJars() {
+        return Stream.ofNullable(LocalServer.class.getProtectionDomain().getCodeSource())
+                .map(CodeSource::getLocation)
+                .filter(location -> location.getProtocol().equals("file")
+                        && location.getPath().endsWith(".jar"))
+                .map(location -> new File(
+                                URLDecoder.decode(location.getPath().replace("+", "%2B"), StandardCharsets.UTF_8))
+                        .getParentFile())
+                .flatMap(folder -> Stream.ofNullable(folder.listFiles((any, name) -> name.endsWith(".jar"))))
+                .flatMap(Stream::of)
+                .sorted();
     }
 }
