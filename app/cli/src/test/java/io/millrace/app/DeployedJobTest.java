@@ -64,7 +64,7 @@ class DeployedJobTest {
             project.assertRight();
 
             project.editTurnover();
-            assertThat(project.deploy(BOOKS)).contains("It has kept its state");
+            assertThat(project.deploy(BOOKS)).contains("It has applied the edit there");
             project.assertRight();
 
             // This edit needs the events that have expired.

@@ -109,7 +109,8 @@ class DeployedMigrationsTest {
             up.awaitRows("whole", "111");
             up.awaitRows("sold", "3");
             awaitFollowed(up, "sold", "whole");
-            assertThat(up.text("/api/pipelines")).doesNotContain("charged");
+            RunningFolder.until("the next sample of the statuses lacks it", () -> !up.text("/api/pipelines")
+                    .contains("charged"));
             assertThat(flink.runningJobs()).hasSize(1);
         }
     }
