@@ -58,7 +58,7 @@ class DeployedEditsTest {
             assertThat(up.command("plan"))
                     .contains("turnover: waits for 'millrace deploy'", "payers: waits")
                     .doesNotContain("credits");
-            assertThat(project.deploy(BOOKS)).containsPattern("Staying on the cluster: .*credits");
+            assertThat(project.deploy(BOOKS)).contains("It has applied the edit there");
             project.assertRight();
             project.assertAtOnePoint(5);
             up.awaitRows("payers", "7");
@@ -66,7 +66,8 @@ class DeployedEditsTest {
             assertThat(up.command("plan")).contains("No changes");
 
             project.editTurnover(); // which also removes the added view
-            project.deploy(BOOKS, "--parallelism", "3");
+            assertThat(project.deploy(BOOKS, "--parallelism", "3"))
+                    .containsPattern("Staying on the cluster: .*credits");
             flink.replaceTaskManager();
             project.raiseFee();
             project.assertRight();

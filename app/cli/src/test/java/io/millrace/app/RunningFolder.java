@@ -103,7 +103,11 @@ public final class RunningFolder implements AutoCloseable {
             Await.until(
                     "it listens",
                     LIMIT,
-                    () -> !thread.isAlive() || FolderClaim.find(folder).isPresent());
+                    // For a moment after it has taken the lock, the file still names a killed predecessor.
+                    () -> !thread.isAlive()
+                            || FolderClaim.find(folder)
+                                    .flatMap(found -> ProcessHandle.of(found.pid()))
+                                    .isPresent());
             place = FolderClaim.find(folder).orElseThrow();
             until(
                     "its pipelines have started",

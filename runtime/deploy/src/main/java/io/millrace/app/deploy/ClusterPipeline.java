@@ -255,9 +255,11 @@ final class ClusterPipeline {
             start(); // what was computed is in its newest checkpoint, and only a job can make a savepoint of it
         }
         String savepoint;
+        List<FlinkCluster.JobException> overcome = List.of();
         try {
             if (hasEnded || now.engine() != null) {
                 awaitRunning(); // an interrupted move may just have submitted it
+                overcome = cluster.exceptions(now.jobId());
             }
             savepoint = cluster.stop(now.jobId(), now.savepoints());
             Steps.done("job stopped");
@@ -265,7 +267,10 @@ final class ClusterPipeline {
             noteUnrecordedStop(); // an interrupted stop may have ended only now
             if (now.isStopped()) {
                 return;
-            } else if (!cluster.isFailing(now.jobId())) {
+            }
+            // A job of the native engine may complete a checkpoint between two failures.
+            boolean hasFailedAgain = now.engine() != null && !overcome.containsAll(cluster.exceptions(now.jobId()));
+            if (!hasFailedAgain && !cluster.isFailing(now.jobId())) {
                 throw e;
             }
             stopAtCheckpoint(needsState);
