@@ -49,7 +49,8 @@ class PipelineControlTest {
         HttpResponse<String> answer = post("/api/pipelines/retail/stop");
 
         assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.body()).isEqualTo("{\"name\":\"retail\",\"state\":\"stopped\",\"problem\":null}");
+        assertThat(answer.body())
+                .isEqualTo("{\"name\":\"retail\",\"state\":\"stopped\",\"problem\":null,\"revision\":0}");
         assertThat(post("/api/pipelines/retial/reset").statusCode()).isEqualTo(404);
         assertThat(asked).containsExactly("STOP retail", "RESET retial");
         assertThat(post("/api/pipelines/retail/stopp").body()).contains("Did you mean 'stop'?");

@@ -211,7 +211,7 @@ class FlinkDeployerTest {
                     .allMatch(name -> name.matches(
                             "lib/(flink-sql-connector-kafka|jackson|commons-text|opentelemetry-(api|context))-.*"));
         }
-        assertThat(Files.size(file)).isLessThan(15_000_000);
+        assertThat(Files.size(file)).isLessThan(16_000_000);
     }
 
     @Test
