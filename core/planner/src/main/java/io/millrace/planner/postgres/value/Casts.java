@@ -481,7 +481,10 @@ public final class Casts {
         if (value.kind() == Kind.ARRAY
                 && (Operators.isPlain(value.type().element().kind())
                         || value.type().element().kind().hasSortKey())) {
-            return kernel("arraySortKey", Type.TEXT, sortKey(value));
+            return kernel(
+                    "arraySortKey",
+                    collations.keyType(),
+                    collations.keys(List.of(value), true).apply(value));
         }
         if (!value.kind().isScalar()
                 || value.kind().isJson()
