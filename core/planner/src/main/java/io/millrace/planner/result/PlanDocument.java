@@ -46,4 +46,9 @@ public final class PlanDocument {
     public int hashCode() {
         return json.hashCode();
     }
+
+    @Override
+    public String toString() {
+        return json;
+    }
 }
