@@ -204,6 +204,11 @@ public final class NativePipeline implements AutoCloseable {
         return loop.waitingFor();
     }
 
+    /** See {@link EpochLoop#waitsForPipeline}. */
+    public boolean waitsForPipeline() {
+        return loop.waitsForPipeline();
+    }
+
     /** A sentence about a long epoch, load or recovery; null if there is none. */
     public @Nullable String activity() {
         return loop.activity();

@@ -43,7 +43,7 @@ final class LargeProject {
                 PipelineStatus.notStarted("copied").withNote("Table items is being copied."),
                 status("ranks", "sales")
                         .catchingUp(true)
-                        .withProgress(true, stalled)
+                        .withProgress(true, stalled.waitingForPipeline(true))
                         .withNote("Waiting for pipeline sales to run."),
                 status("sales", "orders")
                         .catchingUp(true)

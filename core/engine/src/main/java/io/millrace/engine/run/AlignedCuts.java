@@ -340,6 +340,11 @@ final class AlignedCuts {
                 : member.obstacle();
     }
 
+    /** Whether that is another pipeline. From any thread. */
+    boolean waitsForPipeline() {
+        return member.obstacle() != null;
+    }
+
     void close(boolean hasEnded) {
         databases.close();
         member.close(hasEnded);

@@ -536,6 +536,11 @@ public final class EpochLoop implements AutoCloseable {
         return cuts.waitingFor();
     }
 
+    /** Whether it waits for the rows of a pipeline before it. */
+    public boolean waitsForPipeline() {
+        return cuts.waitsForPipeline();
+    }
+
     /** Null unless its processing time is ahead of the machine's clock. From any thread. */
     public @Nullable ClockAhead clockAhead() {
         return clock.ahead();

@@ -197,6 +197,11 @@ final class OrdinaryCuts {
         return cuts == null ? null : cuts.waitingFor();
     }
 
+    boolean waitsForPipeline() {
+        AlignedCuts cuts = aligned;
+        return cuts != null && cuts.waitsForPipeline();
+    }
+
     void close(boolean hasFinished) {
         pace.close();
         AlignedCuts cuts = aligned;

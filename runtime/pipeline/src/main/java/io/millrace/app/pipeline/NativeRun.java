@@ -164,7 +164,8 @@ final class NativeRun implements RunningPipeline {
             observed = last;
         }
         long outsideMillis = last.outsideMillis() == Long.MAX_VALUE ? Long.MAX_VALUE : sourcesBehindSinceMillis();
-        return Freshness.of(Math.min(last.inSplitsMillis(), outsideMillis), stalledSinceMillis(), toleranceMillis, now);
+        return Freshness.of(Math.min(last.inSplitsMillis(), outsideMillis), stalledSinceMillis(), toleranceMillis, now)
+                .waitingForPipeline(unavailable() == null && pipeline.waitsForPipeline());
     }
 
     private long sourcesBehindSinceMillis() {

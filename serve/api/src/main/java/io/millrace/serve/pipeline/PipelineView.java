@@ -61,6 +61,7 @@ public record PipelineView(
             long restarts,
             PipelineStatus.@Nullable Next next,
             @Nullable Long stalledSinceMillis,
+            boolean waitsForPipeline,
             long inputAgeMillis,
             @JsonProperty("stale") boolean isStale) {}
 
@@ -190,6 +191,7 @@ public record PipelineView(
                 now.restarts(),
                 now.next(),
                 freshness.isStalled() ? freshness.sinceMillis() : null,
+                freshness.waitsForPipeline(),
                 freshness.ageMillis(),
                 freshness.isStale());
         return new PipelineView(

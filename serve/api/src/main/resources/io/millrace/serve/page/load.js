@@ -17,16 +17,14 @@ export const sum = (values) => values.reduce((total, value) => total + value, 0)
 export const coresText = (cores) => (cores === null ? "–" : `${(100 * cores).toFixed(cores < 0.1 ? 1 : 0)} %`);
 const largest = (items, size) => items.reduce((best, item) => (size(item) > size(best) ? item : best), items[0]);
 
-const waitsForPipeline = (pipeline) => /^Waiting for pipelines? /.test(pipeline.note ?? "");
-
 /** The server calls a pipeline unhealthy until it has caught up for the first time, but nothing is wrong with it. */
 export const isLoading = (pipeline) => pipeline.state === "starting"
-  || (pipeline.state === "running" && pipeline.stale && pipeline.catchingUp && !pipeline.problem && (!pipeline.stalledSinceMillis || waitsForPipeline(pipeline)));
+  || (pipeline.state === "running" && pipeline.stale && pipeline.catchingUp && !pipeline.problem && (!pipeline.stalledSinceMillis || pipeline.waitsForPipeline));
 export const isBroken = (pipeline) => !pipeline.healthy && !isLoading(pipeline);
 
 /** A pipeline's state in a word or two. */
 export function stateWord(pipeline) {
-  if (pipeline.state !== "starting" && isLoading(pipeline)) return waitsForPipeline(pipeline) ? "pending" : "loading";
+  if (pipeline.state !== "starting" && isLoading(pipeline)) return pipeline.waitsForPipeline ? "pending" : "loading";
   if (pipeline.stalledSinceMillis) return "stalled";
   return pipeline.stale ? "behind" : ["running", "finished"].includes(pipeline.state) && !pipeline.healthy ? "cannot use its input" : pipeline.state;
 }
@@ -67,7 +65,7 @@ function figures(pipeline) {
     ageSeconds: Math.floor(pipeline.inputAgeMillis / 1000),
     isBroken: isBroken(pipeline),
     isLoading: isLoading(pipeline),
-    isWaiting: waitsForPipeline(pipeline),
+    isWaiting: pipeline.waitsForPipeline,
     cores: pipeline.cpu ? sum(Object.keys(STAGES).map((stage) => pipeline.cpu[stage])) : null,
     memoryBytes: 0,
     spilledBytes: 0,
