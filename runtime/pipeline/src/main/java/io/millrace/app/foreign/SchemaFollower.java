@@ -14,14 +14,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps the stored schemas of a running project equal to its databases. It only writes their files, so a migration is an edit like any other. Of imported views and functions, it reports the {@link Drift}. */
 public final class SchemaFollower implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SchemaFollower.class);
     private static final long POLL_MILLIS = 250;
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long LONGEST_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -63,6 +68,38 @@ public final class SchemaFollower implements AutoCloseable {
                 running.wanted = server;
             }
         }
+    }
+
+    /** Writes the schemas that have no file yet, so that their readers can start, and returns their paths. {@link #follow} reports a failure. */
+    public Set<String> importMissing(ProjectCatalog catalog) {
+        Set<String> written = new TreeSet<>();
+        if (catalog.files().stream().anyMatch(file -> file.error() != null && !file.isInSubfolder())) {
+            return written;
+        }
+        for (ForeignServer server : ForeignServer.of(catalog)) {
+            if (SchemaFile.stored(folder, server).isEmpty()) {
+                try (SchemaSource.Inspector database = server.connect(runtime)) {
+                    store(server, "", SchemaFile.text(server, server.describe(database), runtime.plannerOptions()));
+                    written.add(server.file());
+                } catch (IOException | RuntimeException e) {
+                    LOG.debug("{} cannot be imported yet.", server.file(), e);
+                }
+            }
+        }
+        return written;
+    }
+
+    private void store(ForeignServer server, String stored, String text) throws IOException {
+        AtomicFile.write(folder.resolve(server.file()), text);
+        List<String> changes = SchemaFile.changes(stored, text);
+        notices.accept(server.file() + " was updated from the database."
+                + changes.stream()
+                        .limit(MAX_SHOWN_CHANGES)
+                        .map(change -> "\n  " + change)
+                        .collect(Collectors.joining())
+                + (changes.size() > MAX_SHOWN_CHANGES
+                        ? "\n  and " + (changes.size() - MAX_SHOWN_CHANGES) + " more"
+                        : ""));
     }
 
     @Override
@@ -141,16 +178,7 @@ public final class SchemaFollower implements AutoCloseable {
             }
             String stored = SchemaFile.stored(folder, server);
             if (!stored.replace("\r\n", "\n").equals(text.replace("\r\n", "\n")) && isWanted()) {
-                AtomicFile.write(folder.resolve(server.file()), text);
-                List<String> changes = SchemaFile.changes(stored, text);
-                notices.accept(server.file() + " was updated from the database."
-                        + changes.stream()
-                                .limit(MAX_SHOWN_CHANGES)
-                                .map(change -> "\n  " + change)
-                                .collect(Collectors.joining())
-                        + (changes.size() > MAX_SHOWN_CHANGES
-                                ? "\n  and " + (changes.size() - MAX_SHOWN_CHANGES) + " more"
-                                : ""));
+                store(server, stored, text);
             }
         }
 

@@ -169,7 +169,15 @@ public final class ProjectLoop implements AutoCloseable {
 
     /** Reads the files, and opens the editable tables. Returns the pipelines, for {@link #start}. */
     public List<ProjectWatcher.Change> load(PipelineAlerts alerts) {
-        List<ProjectWatcher.Change> all = files.first();
+        List<ProjectWatcher.Change> first = files.first();
+        SchemaFollower follower = new SchemaFollower(
+                factory.project().folder(),
+                factory.plans().runtime(),
+                factory.graph().drift(),
+                text -> notices.say(null, text));
+        schemas = follower;
+        Set<String> imported = follower.importMissing(factory.plans().catalog());
+        List<ProjectWatcher.Change> all = imported.isEmpty() ? first : files.firstWith(imported);
         factory.project().states().pipelines().stream()
                 .filter(name -> !elsewhere.has(name))
                 .forEach(factory.droppedState()::record);
@@ -192,11 +200,6 @@ public final class ProjectLoop implements AutoCloseable {
     /** Starts the pipelines, and then the thread. */
     public void start(List<ProjectWatcher.Change> all, StateExpiry expiry, Supplier<List<PipelineStatus>> statuses) {
         all.forEach(change -> save(change.pipeline(), ""));
-        schemas = new SchemaFollower(
-                factory.project().folder(),
-                factory.plans().runtime(),
-                factory.graph().drift(),
-                text -> notices.say(null, text));
         takeUp(factory.plans().catalog());
         revisions.started();
         Threads.startDaemon("sql-files", liveness.vital(() -> follow(expiry, statuses)));

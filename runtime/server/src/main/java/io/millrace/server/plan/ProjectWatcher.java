@@ -81,6 +81,13 @@ public final class ProjectWatcher {
         return update();
     }
 
+    /** Repeats {@link #first}, after some files have been written. */
+    public List<Change> firstWith(Set<String> paths) {
+        folder.readNow(paths).forEach(this::take);
+        reported.clear();
+        return update();
+    }
+
     /**
      * What has changed since the last call that succeeded; pipelines that are gone come first, since others may take their tables.
      */
