@@ -5,9 +5,12 @@ import io.millrace.kafka.ServedFormat.Share;
 import io.millrace.kafka.ServedFormat.TopicCount;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +32,27 @@ final class SharedCheckpoints {
     }
 
     /**
-     * The transactions that have to be applied together with one, oldest first; empty if any of them is not ready.
+     * The transactions of the oldest checkpoint that can be applied, oldest first; empty if there is none.
      *
      * @param ready those that have been read completely, as have all earlier ones of their processes
+     * @param followsAll whether all that precedes a transaction has been read
      */
-    static List<EpochHeader> groupOf(EpochHeader first, List<EpochHeader> ready, Missing missing) {
+    static List<EpochHeader> nextGroup(Set<EpochHeader> ready, Predicate<EpochHeader> followsAll, Missing missing) {
+        List<EpochHeader> sorted = ready.stream()
+                .sorted(Comparator.comparingLong(EpochHeader::epoch))
+                .toList();
+        Set<String> tried = new HashSet<>();
+        for (EpochHeader first : sorted) {
+            List<EpochHeader> group = tried.add(first.writer()) ? groupOf(first, sorted, missing) : List.of();
+            if (!group.isEmpty() && (followsAll.test(first) || isNext(group, missing))) {
+                return group;
+            }
+        }
+        return List.of();
+    }
+
+    /** Those that have to be applied together with one; empty if any of them is not ready. */
+    private static List<EpochHeader> groupOf(EpochHeader first, List<EpochHeader> ready, Missing missing) {
         List<EpochHeader> group = new ArrayList<>(List.of(first));
         for (int index = 0; index < group.size(); index++) {
             for (TopicCount count : group.get(index).topics()) {
@@ -68,7 +87,7 @@ final class SharedCheckpoints {
     }
 
     /** Whether the checkpoints before those of a group have been applied. A writer may have no rows in them. */
-    static boolean isNext(List<EpochHeader> group, Missing missing) {
+    private static boolean isNext(List<EpochHeader> group, Missing missing) {
         for (EpochHeader header : group) {
             for (TopicCount count : header.topics()) {
                 Share share = count.share();

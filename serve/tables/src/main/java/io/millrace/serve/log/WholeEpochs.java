@@ -12,9 +12,7 @@ import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -570,22 +568,13 @@ final class WholeEpochs {
                     .takeWhile(each -> isReady(each, open.keySet()))
                     .forEach(each -> ready.put(each.mark, each));
         }
-        List<EpochHeader> marks = ready.keySet().stream()
-                .sorted(Comparator.comparingLong(EpochHeader::epoch))
-                .toList();
-        Set<String> tried = new HashSet<>();
-        for (EpochHeader first : marks) {
-            List<EpochHeader> group =
-                    tried.add(first.writer()) ? SharedCheckpoints.groupOf(first, marks, this::lacks) : List.of();
-            if (!group.isEmpty()
-                    && (Objects.requireNonNull(ready.get(first)).looks > 0
-                            || SharedCheckpoints.isNext(group, this::lacks))) {
-                apply(group.stream().map(ready::get).toList());
-                var unused = applyShared(); // others may have waited behind these
-                return true;
-            }
+        List<EpochHeader> group = SharedCheckpoints.nextGroup(
+                ready.keySet(), mark -> Objects.requireNonNull(ready.get(mark)).looks > 0, this::lacks);
+        if (!group.isEmpty()) {
+            apply(group.stream().map(ready::get).toList());
+            var unused = applyShared(); // others may have waited behind these
         }
-        return false;
+        return !group.isEmpty();
     }
 
     private boolean isReady(Transaction transaction, Set<Long> earlier) {
