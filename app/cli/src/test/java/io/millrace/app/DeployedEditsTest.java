@@ -99,7 +99,11 @@ class DeployedEditsTest {
             project.expireTransfers();
 
             for (String step : List.of(MovingProject.REQUESTED, "job stopped", "state uploaded")) {
-                project.editTurnover();
+                if (step.equals("job stopped")) {
+                    project.editTurnover();
+                } else {
+                    project.renameView();
+                }
                 project.killDeploy(other, step, BOOKS);
                 project.raiseFee();
                 project.awaitDeployed();

@@ -38,16 +38,14 @@ class DeployedMigrationsTest {
                     CREATE TYPE stage AS ENUM ('open', 'paid');
                     CREATE TABLE orders (id int PRIMARY KEY, stage stage, price numeric(4, 1));
                     INSERT INTO orders VALUES (1, 'paid', 1.5), (2, 'open', 2.0)""");
-            Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\nallow-ddl: true\n");
-            CommandRun.file(folder, "database.sql", """
-                    CREATE SERVER app WITH ('connector' = 'postgres-cdc', 'hostname' = '127.0.0.1', 'port' = '%d',
-                      'database-name' = 'postgres', 'username' = '%s', 'password' = 'any');
-                    IMPORT FOREIGN SCHEMA public FROM SERVER app INTO public;
-                    """.formatted(postgres.port(), PostgresServer.USER));
+            FollowingProjects.importDatabase(folder, postgres);
             CommandRun.file(folder, "views.sql", VIEWS);
             try (RunningFolder up = new RunningFolder(folder, started -> started >= 3);
                     PortScript db = up.port()) {
                 up.awaitRows("doubled", "7.0");
+                assertThat(up.command("logs"))
+                        .as("the schema is imported before the views start")
+                        .doesNotContain("does not exist");
                 db.run("CREATE MATERIALIZED VIEW placed AS SELECT count(*) AS n FROM orders");
                 CommandRun.succeed("deploy", folder.toString(), "--to", flink.place());
 
@@ -116,11 +114,7 @@ class DeployedMigrationsTest {
     }
 
     private void awaitFollowed(RunningFolder up, String... views) throws Exception {
-        RunningFolder.until(
-                "the server has ended the deployment",
-                () -> !Files.exists(folder.resolve(".millrace/deploy.json"))
-                        && !Files.exists(folder.resolve(".millrace/deployed/" + folder.getFileName() + ".follows"))
-                        && up.command("plan").contains("No changes"));
+        FollowingProjects.awaitFollowed(folder, up);
         for (String view : views) {
             RunningFolder.until(view + " runs on the cluster", () -> up.text("/api/pipelines/" + view)
                     .contains("Runs on the Flink cluster"));

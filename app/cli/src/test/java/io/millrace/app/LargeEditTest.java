@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An edit of a job with {@code -Dstate.keys} keys of 4 KB, half in the edited view. It counts all bytes that {@code millrace up} and {@code
+ * Two edits of a job with {@code -Dstate.keys} keys of 4 KB, half in the edited view. It counts all bytes that {@code millrace up} and {@code
  * deploy} read and write, from files and sockets, and subtracts those of the same edit without state: their classes, and the job's jar.
  */
 @Tag("slow")
@@ -48,7 +48,7 @@ class LargeEditTest {
               'scan.startup.mode' = 'earliest-offset', 'format' = 'json');
             """;
     private static final String VIEW = """
-            CREATE MATERIALIZED VIEW %s AS SELECT MOD(id, 1) AS part, COUNT(*) AS ids, SUM(CAST(CHAR_LENGTH(pad) AS BIGINT)) AS padding
+            CREATE MATERIALIZED VIEW %s AS SELECT MOD(id, 1) AS part, COUNT(*) AS ids, SUM(CAST(CHAR_LENGTH(pad) + %d AS BIGINT)) AS padding
             FROM (SELECT id, MAX(PAD) AS pad FROM ids WHERE id >= %d GROUP BY id) GROUP BY MOD(id, 1);
             """.replace("PAD", incompressibleText());
 
@@ -83,16 +83,20 @@ class LargeEditTest {
                 long stateBytes = flink.askJob("/checkpoints")
                         .at("/latest/completed/state_size")
                         .asLong();
-                long withState = edit(up, 2, KEYS);
-
-                System.out.printf(
-                        Locale.ROOT,
-                        "State: %.0f MB. Read and written in an edit: %.1f MB, and without state %.1f MB%n",
-                        stateBytes / 1e6,
-                        withState / 1e6,
-                        withoutState / 1e6);
                 assertThat(stateBytes).isGreaterThan((long) KEYS * PAD_LENGTH);
-                assertThat(withState - withoutState).isLessThan(Math.max(POLLING_BYTES, stateBytes / 20));
+                for (int version = 2; version <= 3; version++) {
+                    if (extraLength(version) > 0) {
+                        up.expire("ids");
+                    }
+                    long withState = edit(up, version, KEYS);
+                    System.out.printf(
+                            Locale.ROOT,
+                            "State: %.0f MB. Read and written in an edit: %.1f MB, and without state %.1f MB%n",
+                            stateBytes / 1e6,
+                            withState / 1e6,
+                            withoutState / 1e6);
+                    assertThat(withState - withoutState).isLessThan(Math.max(POLLING_BYTES, stateBytes / 20));
+                }
             }
         }
     }
@@ -104,8 +108,11 @@ class LargeEditTest {
                 .collect(Collectors.joining(" || "));
     }
 
+    /** Up to version 2, each reads the source again. Later ones are filled from the state. */
     private void write(int version) throws Exception {
-        StringBuilder sql = new StringBuilder(SOURCE + VIEW.formatted("kept", 0) + VIEW.formatted("edited", version));
+        StringBuilder sql = new StringBuilder(SOURCE
+                + VIEW.formatted("kept", 0, 0)
+                + VIEW.formatted("edited", extraLength(version), leftOut(version)));
         for (int added = 1; added <= version; added++) {
             sql.append("CREATE MATERIALIZED VIEW added_%d AS SELECT k.part, k.ids - e.ids AS ids".formatted(added))
                     .append(" FROM kept k JOIN edited e ON e.part = k.part;\n");
@@ -113,8 +120,20 @@ class LargeEditTest {
         CommandRun.file(folder, "totals.sql", sql.toString());
     }
 
+    private static int leftOut(int version) {
+        return Math.min(2, version);
+    }
+
+    private static int extraLength(int version) {
+        return version - leftOut(version);
+    }
+
     private static String row(long keys) {
-        return "0 " + keys + " " + keys * PAD_LENGTH;
+        return row(keys, 0);
+    }
+
+    private static String row(long keys, int extraLength) {
+        return "0 " + keys + " " + keys * (PAD_LENGTH + extraLength);
     }
 
     private static void send(Producer<byte[], byte[]> producer, int from, int to) {
@@ -139,8 +158,8 @@ class LargeEditTest {
             assertThat(deploy.process().exitValue()).as(deploy.err()).isZero();
             assertThat(deploy.err()).contains("It has applied the edit there");
         }
-        up.awaitRows("edited", row(keys - version));
-        up.awaitRows("added_" + version, "0 " + version);
+        up.awaitRows("edited", row(keys - leftOut(version), extraLength(version)));
+        up.awaitRows("added_" + version, "0 " + leftOut(version));
         up.awaitRows("kept", row(keys));
         ofServer += bytesOf(up.place().pid());
         System.out.printf(

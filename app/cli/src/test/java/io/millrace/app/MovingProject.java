@@ -51,6 +51,7 @@ final class MovingProject implements AutoCloseable {
     private int filterEdits;
     private boolean hasExpired;
     private int addedViews;
+    private int renames;
 
     /** @param options for {@code millrace up} */
     MovingProject(Path folder, String... options) throws Exception {
@@ -105,13 +106,17 @@ final class MovingProject implements AutoCloseable {
                 CREATE MATERIALIZED VIEW turnover AS SELECT SUM(cents) + %d AS cents FROM debits;
                 CREATE MATERIALIZED VIEW charged AS SELECT d.payer, d.cents * f.fee AS cents FROM debits d JOIN fees f ON f.payer = d.payer;
                 CREATE MATERIALIZED VIEW picked AS SELECT payee, SUM(cents) AS cents FROM transfers WHERE cents > %d AND payee <> %d GROUP BY payee;
-                CREATE MATERIALIZED VIEW picked_total AS SELECT COUNT(*) AS n, SUM(cents) AS cents FROM picked;
-                """.formatted(bonus, floor(), leftOutPayee())
+                CREATE MATERIALIZED VIEW %s AS SELECT COUNT(*) AS n, SUM(cents) AS cents FROM picked;
+                """.formatted(bonus, floor(), leftOutPayee(), pickedTotal())
                         + IntStream.rangeClosed(1, addedViews)
                                 .mapToObj(view ->
                                         "CREATE MATERIALIZED VIEW both_%d AS SELECT SUM(cents) * %1$d AS cents FROM (SELECT cents FROM debits UNION ALL SELECT cents FROM picked);%n"
                                                 .formatted(view))
                                 .collect(Collectors.joining()));
+    }
+
+    private String pickedTotal() {
+        return "picked_total" + (renames == 0 ? "" : renames);
     }
 
     private long floor() {
@@ -190,6 +195,12 @@ final class MovingProject implements AutoCloseable {
         writeBooks();
     }
 
+    /** An edit for which the state of a view in books.sql has to come to the server. */
+    void renameView() throws Exception {
+        renames++;
+        writeBooks();
+    }
+
     /** Whether {@link #editFilter} can be applied. */
     boolean hasAllTransfers() {
         return !hasExpired;
@@ -262,7 +273,7 @@ final class MovingProject implements AutoCloseable {
                 picked.entrySet().stream()
                         .map(row -> row.getKey() + " " + row.getValue())
                         .toArray(String[]::new));
-        up.awaitRows("picked_total", picked.size() + " " + pickedCents);
+        up.awaitRows(pickedTotal(), picked.size() + " " + pickedCents);
         for (int view = 1; view <= addedViews; view++) {
             up.awaitRows("both_" + view, String.valueOf((cents + pickedCents) * view));
         }

@@ -80,12 +80,7 @@ class RandomClusterChangesTest {
                 CREATE TYPE stage AS ENUM ('open', 'paid');
                 CREATE TABLE orders (id serial PRIMARY KEY, stage stage, price numeric(5, 1));
                 INSERT INTO orders (stage, price) VALUES ('paid', 1.5), ('open', 2.0)""");
-        Files.writeString(project.resolve("millrace.yaml"), "dialect: postgres\nallow-ddl: true\n");
-        CommandRun.file(project, "database.sql", """
-                CREATE SERVER app WITH ('connector' = 'postgres-cdc', 'hostname' = '127.0.0.1', 'port' = '%d',
-                  'database-name' = 'postgres', 'username' = '%s', 'password' = 'any');
-                IMPORT FOREIGN SCHEMA public FROM SERVER app INTO public;
-                """.formatted(postgres.port(), PostgresServer.USER));
+        FollowingProjects.importDatabase(project, postgres);
         CommandRun.file(project, "clicks.sql", CLICKS);
         CommandRun.file(project, "views.sql", VIEWS.formatted(1));
         return new RunningFolder(project, started -> started >= 3);
@@ -134,7 +129,7 @@ class RandomClusterChangesTest {
                 history.add(step);
                 take(step);
                 addRowsAndCompare();
-                awaitSettled();
+                FollowingProjects.awaitFollowed(project, up);
                 assertThat(flink.runningJobs()).hasSize(hasJob ? 1 : 0);
             }
             deploy("--to", "here");
@@ -210,15 +205,6 @@ class RandomClusterChangesTest {
             if (hasCharges) {
                 up.awaitRows("charges", "1 " + 10 * clicks * rate);
             }
-        }
-
-        private void awaitSettled() throws Exception {
-            Path marks = project.resolve(".millrace");
-            RunningFolder.until(
-                    "the job has followed",
-                    () -> !Files.exists(marks.resolve("deploy.json"))
-                            && !Files.exists(marks.resolve("deployed/" + project.getFileName() + ".follows"))
-                            && up.command("plan").contains("No changes"));
         }
     }
 }

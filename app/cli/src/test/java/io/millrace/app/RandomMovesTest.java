@@ -79,7 +79,7 @@ class RandomMovesTest {
                             "backup",
                             "rebuild",
                             "killed rebuild",
-                            "killed edit")
+                            "killed rename")
                     .get(choice));
             switch (choice) {
                 case 0 -> {
@@ -122,7 +122,7 @@ class RandomMovesTest {
                     }
                 }
                 default -> {
-                    project.editTurnover();
+                    project.renameView();
                     if (areBooksThere) {
                         project.killDeploy(other, KILLS.get(random.nextInt(KILLS.size())), BOOKS);
                         project.assertDebits();

@@ -61,6 +61,14 @@ final class RunningCounts implements Operator {
     }
 
     @Override
+    public void emitResult(Output output) {
+        for (int slot = 0; slot < keys.slotLimit(); slot++) {
+            touched.add(slot);
+        }
+        endEpoch(output);
+    }
+
+    @Override
     public long stateRows() {
         return keys.size();
     }

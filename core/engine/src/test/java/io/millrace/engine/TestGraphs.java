@@ -98,14 +98,30 @@ public final class TestGraphs {
         return byKey(source, sink, "RunningCounts", RunningCounts::new);
     }
 
-    /** The same for a sink whose key is the word. */
-    public static Graph keyedWordCount(Source source, Sink sink) {
-        List<GraphNode> nodes = new ArrayList<>(wordCount(source, sink).nodes());
-        GraphNode.SinkRows rows = new GraphNode.SinkRows(COUNTS, List.of("word"), false);
-        nodes.set(
-                2,
-                new GraphNode.SinkNode(
-                        2, 3, "Sink", "counts", sink, nodes.get(2).inputs(), rows));
+    /**
+     * The same for a sink whose key is the word.
+     *
+     * @param level that of the counts, and their index; the rows pass through as many exchanges
+     */
+    public static Graph keyedWordCount(Source source, Sink sink, int level) {
+        List<GraphNode> nodes =
+                new ArrayList<>(List.of(new GraphNode.SourceNode(0, 1, "Source", "words", source, null)));
+        for (int index = 1; index <= level; index++) {
+            List<GraphEdge> input = List.of(new GraphEdge(index - 1, index, 0, 0, new Routing.ByKey(new int[] {0})));
+            nodes.add(
+                    index < level
+                            ? new GraphNode.OperatorNode(index, index + 1, "Same", Same::new, 1, input)
+                            : new GraphNode.OperatorNode(
+                                    index, index + 1, "RunningCounts", RunningCounts::new, 1, input));
+        }
+        nodes.add(new GraphNode.SinkNode(
+                level + 1,
+                level + 2,
+                "Sink",
+                "counts",
+                sink,
+                List.of(new GraphEdge(level, level + 1, 0, 0, new Routing.Forward())),
+                new GraphNode.SinkRows(COUNTS, List.of("word"), false)));
         return new Graph(nodes, OnError.DEAD_LETTER, Map.of());
     }
 

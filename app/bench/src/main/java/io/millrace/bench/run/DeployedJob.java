@@ -65,7 +65,8 @@ final class DeployedJob implements Job {
                 Map.of(),
                 ZoneId.systemDefault().getId(),
                 List.of(new JobSpec.Pipeline(PIPELINE, planned, JobPipeline.Tables.NONE, 1)),
-                List.of());
+                List.of(),
+                Map.of());
         Path file = folder.resolve(JobSpec.FILE);
         Files.createDirectories(file.getParent());
         Json.mapper().writeValue(file.toFile(), spec);

@@ -48,7 +48,7 @@ final class Stage implements AutoCloseable {
     }
 
     JobStates jobStates(Consumer<String> notices) {
-        return new JobBackups(project.folder(), project.states(), runtime, notices);
+        return JobBackups.of(project.folder(), project.states(), runtime, notices);
     }
 
     Serving serving() {

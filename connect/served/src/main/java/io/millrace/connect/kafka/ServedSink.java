@@ -6,6 +6,7 @@ import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.EpochInputs;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.LogEnds;
+import io.millrace.dataflow.MaintainedSink;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
@@ -15,13 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a served table with a primary key, and records in {@link EpochMarkers} which lineage owns it. */
-final class ServedSink implements VersionedSink, KafkaSink.Neighbor {
+final class ServedSink implements VersionedSink, MaintainedSink, KafkaSink.Neighbor {
     private final TableSink table;
     private final ClientProperties properties;
     private final ServedRecords records;
@@ -121,14 +121,17 @@ final class ServedSink implements VersionedSink, KafkaSink.Neighbor {
 
     @Override
     public boolean isEmpty() throws InterruptedException {
-        try (TopicDirectory topics = new TopicDirectory(properties, retries())) {
-            return topics
-                    .ends(TopicDirectory.partitions(
-                            topics.describe(Set.of(location())).values()))
-                    .values()
-                    .stream()
-                    .allMatch(end -> end == 0);
-        }
+        return table.isEmpty();
+    }
+
+    @Override
+    public void create() throws InterruptedException {
+        table.create();
+    }
+
+    @Override
+    public void recreate() throws InterruptedException {
+        table.recreate();
     }
 
     @Override

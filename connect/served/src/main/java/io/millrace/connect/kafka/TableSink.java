@@ -9,6 +9,7 @@ import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.EpochInputs;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.LogEnds;
+import io.millrace.dataflow.MaintainedSink;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
@@ -20,12 +21,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the topic of a served table, through the {@link TableBackend} that its pipeline chooses when it resumes. */
-final class TableSink implements Sink, KafkaSink.Neighbor {
+final class TableSink implements MaintainedSink, KafkaSink.Neighbor {
     private final Target target;
     private final KafkaSink kafka;
 
@@ -42,6 +45,7 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     private volatile boolean tracksEnds;
 
     /**
+     * @param maintainedTopic its topic if a query defines it
      * @param kafka writes the same table with a producer
      * @param layout null if the table cannot take its rows as columns
      * @param log null if the table's broker has none
@@ -51,6 +55,7 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     record Target(
             String name,
             String topic,
+            NewTopic maintainedTopic,
             ClientProperties properties,
             KafkaSink kafka,
             @Nullable TableLayout layout,
@@ -145,6 +150,33 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
 
     private boolean usesLogOf(KafkaSink other) {
         return obstacle == null && CommitLog.at(other.bootstrapServers()).equals(Optional.ofNullable(target.log()));
+    }
+
+    @Override
+    public void create() throws InterruptedException {
+        try (TopicDirectory topics = new TopicDirectory(target.properties(), target.retries())) {
+            topics.create(target.maintainedTopic());
+        }
+    }
+
+    @Override
+    public void recreate() throws InterruptedException {
+        try (TopicDirectory topics = new TopicDirectory(target.properties(), target.retries())) {
+            topics.delete(Set.of(topic()));
+        }
+        create();
+    }
+
+    @Override
+    public boolean isEmpty() throws InterruptedException {
+        try (TopicDirectory topics = new TopicDirectory(target.properties(), target.retries())) {
+            return topics
+                    .ends(TopicDirectory.partitions(
+                            topics.describe(Set.of(topic())).values()))
+                    .values()
+                    .stream()
+                    .allMatch(end -> end == 0);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.engine.change;
 
 import io.millrace.data.Limits;
+import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.run.FillSchedule;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,8 +11,6 @@ import java.util.Set;
 final class FillSize {
     /** Rows that are encoded for a sink take many times the bytes that they have in the state. */
     private static final int HEAP_SHARE = 256;
-
-    private static final int MAX_CHUNKS = 4_096;
 
     private final long maxEpochBytes =
             Long.getLong("millrace.max-fill-bytes", Runtime.getRuntime().maxMemory() / HEAP_SHARE);
@@ -34,6 +33,6 @@ final class FillSize {
             }
             largest = Math.max(largest, bytes);
         }
-        return (int) Math.min(MAX_CHUNKS, 1 + largest / maxEpochBytes);
+        return (int) Math.min(Transition.Fill.MAX_CHUNKS, 1 + largest / maxEpochBytes);
     }
 }

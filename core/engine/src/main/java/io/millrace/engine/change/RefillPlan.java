@@ -190,7 +190,7 @@ public final class RefillPlan {
     }
 
     /** The matches whose state is copied. */
-    StateMapping kept() {
+    public StateMapping kept() {
         return mapping.only(
                 node -> to.isStateful(node) ? isKept(node) : Collections.disjoint(reread, to.sources(node)));
     }
@@ -280,7 +280,7 @@ public final class RefillPlan {
     }
 
     Transition.Fill fill(long forkedAt, FillSize size) {
-        Set<String> emitters = keys(node -> emitting.contains(node.index()));
+        Set<String> emitters = emittingKeys();
         int chunks = size.chunksPerShard(emitters);
         int epochs = emitting.isEmpty() ? 0 : Limits.SHARDS * chunks;
         return new Transition.Fill(
@@ -288,8 +288,18 @@ public final class RefillPlan {
                 chunks,
                 keys(node -> lacksInput(node) && receiving.contains(node.index())),
                 emitters,
-                keys(node -> !receiving.contains(node.index())),
+                idleKeys(),
                 Set.of());
+    }
+
+    /** The nodes that emit their results in the fill. */
+    public Set<String> emittingKeys() {
+        return keys(node -> emitting.contains(node.index()));
+    }
+
+    /** The nodes that ignore those results. */
+    public Set<String> idleKeys() {
+        return keys(node -> !receiving.contains(node.index()));
     }
 
     private Set<String> keys(Predicate<GraphNode> isWanted) {

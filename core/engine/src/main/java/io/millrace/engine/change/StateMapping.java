@@ -95,6 +95,13 @@ public final class StateMapping {
         return new StateMapping(this, isKept);
     }
 
+    public List<NodeMatch> nodeMatches() {
+        List<NodeMatch> all = new ArrayList<>();
+        matches.forEach((node, match) -> all.add(new NodeMatch(
+                match.node(), node, match.isExact(), match.calls(), hasSameCalls(node), hasSameTypes(node))));
+        return all;
+    }
+
     boolean isMatched(int node) {
         return matches.containsKey(node);
     }

@@ -48,7 +48,7 @@ final class BlobNames {
         return of(pipeline) + "journal/";
     }
 
-    /** In the tail, without content: the pipeline's {@link TableSwitch} may be unfinished. */
+    /** In the tail while the pipeline's {@link TableSwitch} may be unfinished: whether it replaces the table, as JSON. */
     static String switching(int pipeline) {
         return of(pipeline) + "switch";
     }

@@ -35,7 +35,10 @@ public final class CarriedInput {
      * @param wasCandidate whether its tables have to be {@linkplain TableSwitch switched}
      * @param predecessor the index in the writer of the version that it replaces; null if there is none
      * @param newLinks the linked sources that have read their topics in the writer, and continue with a {@link LinkBacklog}
-     * @param backlogs where the topics of switched tables ended for the sources that were linked to their previous versions
+     * @param backlogs where the topics of switched tables ended for the sources that were linked to their previous versions. With a
+     *     migration, also for those that are linked no more
+     * @param replacesTable whether its only table gets an empty topic in the switch
+     * @param migration null if the state is that of its own version
      */
     public record Changes(
             boolean wasCandidate,
@@ -44,8 +47,17 @@ public final class CarriedInput {
             Integer predecessor,
 
             Set<Integer> newLinks,
-            Map<Integer, Frontier> backlogs) {
-        public static final Changes NONE = new Changes(false, null, Set.of(), Map.of());
+            Map<Integer, Frontier> backlogs,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replacesTable,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Migration migration) {
+        public static final Changes NONE = new Changes(false, null, Set.of(), Map.of(), false, null);
+
+        /** For a pipeline that takes the state of another version. */
+        public static Changes of(Migration migration, Map<Integer, Frontier> backlogs) {
+            return new Changes(false, null, Set.of(), backlogs, false, migration);
+        }
     }
 
     /** @param indexInWriter the pipeline's index in the job that has written the folder */
@@ -59,7 +71,10 @@ public final class CarriedInput {
 
     /** Fills the store of any task. */
     public void read(int stage, BlobStore store) throws IOException {
-        if (stage == plan.tailStage()) {
+        Migration migration = changes.migration();
+        if (stage >= plan.stageCount() && plan.pipeline(pipeline).isCandidate()) {
+            return; // it fills its own journals
+        } else if (stage == plan.tailStage()) {
             readTail(Objects.requireNonNull(store.byLane().get(0)));
         } else if (stage == plan.stageCount()) {
             WriterLayout layout = WriterLayout.of(plan, pipeline);
@@ -69,6 +84,10 @@ public final class CarriedInput {
                     readJournals(indexInWriter, layout, writer, lane, BlobNames.journals(pipeline));
                 }
             }
+        } else if (plan.levelIn(pipeline, stage) >= 0 && migration != null) {
+            MigratedInput.Files files =
+                    (place, lane, pieces) -> read(CarriedState.fileName(indexInWriter, place, lane), pieces);
+            new MigratedInput(plan, pipeline, migration, files).read(stage, store.byLane(), changes.backlogs());
         } else if (plan.levelIn(pipeline, stage) >= 0) {
             int place = CarriedState.placeOf(plan, pipeline, stage);
             boolean wasEmpty = place == 1 && changes.newLinks().containsAll(linkedSources());
@@ -143,7 +162,7 @@ public final class CarriedInput {
             readJournals(indexInWriter, single, 0, tail, BlobNames.journals(pipeline));
         }
         if (changes.wasCandidate()) {
-            tail.put(BlobNames.switching(pipeline), new byte[1]);
+            tail.put(BlobNames.switching(pipeline), Message.json(changes.replacesTable()));
         }
         Integer predecessor = changes.predecessor();
         if (predecessor != null) {
@@ -172,8 +191,10 @@ public final class CarriedInput {
             for (String name : names) {
                 try (TemporaryFiles part = new TemporaryFiles()) {
                     readJournalFiles(name, (file, bytes, length) -> {
-                        try (OutputStream out = part.append(file)) {
-                            out.write(bytes, 0, length);
+                        if (!RowSpool.isFile(file)) {
+                            try (OutputStream out = part.append(file)) {
+                                out.write(bytes, 0, length);
+                            }
                         }
                     });
                     parts.add(part);

@@ -36,10 +36,10 @@ public final class ChunkFiles implements Closeable {
     private final Map<String, Part> parts = new TreeMap<>();
     private long bufferedBytes;
 
-    /** Takes an encoded chunk. */
+    /** Takes a chunk. */
     @FunctionalInterface
     public interface Receiver {
-        void accept(byte[] chunk) throws IOException;
+        void accept(StateChunk chunk) throws IOException;
     }
 
     private static final class Part {
@@ -61,8 +61,8 @@ public final class ChunkFiles implements Closeable {
         this.log = log;
     }
 
-    public void add(byte[] encoded) throws IOException {
-        StateChunk chunk = StateChunk.decode(ByteBuffer.wrap(encoded));
+    public void add(StateChunk chunk) throws IOException {
+        byte[] encoded = chunk.encode();
         Part part = parts.computeIfAbsent(
                 chunk.stage() + "-" + chunk.lane(), first -> new Part(chunk.stage(), chunk.lane()));
         part.chunks.add(encoded);
@@ -90,8 +90,7 @@ public final class ChunkFiles implements Closeable {
         bufferedBytes -= part.bytes;
         part.bytes = 0;
         part.chunks.clear();
-        log.accept(new StateChunk(part.stage, part.lane, BlobNames.FILE, 0, name.getBytes(StandardCharsets.UTF_8))
-                .encode());
+        log.accept(new StateChunk(part.stage, part.lane, BlobNames.FILE, 0, name.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Writes what is left. */

@@ -48,6 +48,7 @@ public final class Conductor implements AutoCloseable {
     private volatile boolean needsWholeCheckpoint;
     private volatile boolean hasFinished;
     private volatile boolean isHeld;
+    private volatile JobStatus.@Nullable Point delivered;
     private final AtomicReference<@Nullable WriteOrder> order = new AtomicReference<>();
 
     private State state;
@@ -196,13 +197,24 @@ public final class Conductor implements AutoCloseable {
                 state.clockMillis(),
                 next,
                 cut,
+                CandidateCuts.of(plan, delivered),
                 backlogOf,
                 hasSentLast,
                 order.getAndSet(null));
     }
 
     private Tick withoutEpoch(Tick.Kind kind) {
-        return new Tick(id, kind, state.epoch(), state.clockMillis(), Map.of(), null, -1, false, order.getAndSet(null));
+        return new Tick(
+                id,
+                kind,
+                state.epoch(),
+                state.clockMillis(),
+                Map.of(),
+                null,
+                List.of(),
+                -1,
+                false,
+                order.getAndSet(null));
     }
 
     private void begin(Tick tick, Consumer<ByteBuffer> out) {
@@ -222,7 +234,9 @@ public final class Conductor implements AutoCloseable {
                         .toList());
     }
 
-    void roundEnded(Report merged) {
+    /** @param point what the job has delivered so far */
+    void roundEnded(Report merged, JobStatus.@Nullable Point point) {
+        delivered = point;
         report = merged;
         wake.run();
     }

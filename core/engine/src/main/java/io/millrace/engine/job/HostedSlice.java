@@ -80,6 +80,9 @@ final class HostedSlice implements AutoCloseable {
     /** Restores the state, and starts to read. */
     void open(Tick start, Runnable onInput) throws IOException {
         state.restore(slice);
+        JobPipeline own = plan.pipeline(pipeline);
+        Optional.ofNullable(own.fill())
+                .ifPresent(fill -> slice.expect(fill.after(own.position().epoch())));
         if (context.stage() != 0) {
             return;
         }
@@ -94,6 +97,12 @@ final class HostedSlice implements AutoCloseable {
                     source.restrictTo(split -> context.lanes().contains(plan.laneOfSplit(pipeline, index, split)));
                 }
                 Optional.ofNullable(storedFrontiers.frontierOf(index)).ifPresent(frontier -> from.put(index, frontier));
+                if (own.tables().read().containsKey(node.table())) { // a source that was linked has had only one split
+                    from.getOrDefault(index, Frontier.UNREAD)
+                            .positions()
+                            .keySet()
+                            .forEach(split -> slice.openSplit(index, split));
+                }
             }
         }
         ownSources.addAll(sources.keySet());
@@ -103,7 +112,6 @@ final class HostedSlice implements AutoCloseable {
                                 .map(each -> plan.externalSources(each).size())
                                 .sum()
                         > 1;
-        JobPipeline own = plan.pipeline(pipeline);
         input = new SliceInput(
                 plan.graph(pipeline),
                 sources,
@@ -122,6 +130,12 @@ final class HostedSlice implements AutoCloseable {
 
     boolean isCandidate() {
         return plan.pipeline(pipeline).isCandidate();
+    }
+
+    /** Whether an epoch belongs to the fill of its state, and takes no input. */
+    boolean isFilling(Tick tick) {
+        Migration.Fill fill = plan.pipeline(pipeline).fill();
+        return fill != null && tick.epoch() <= fill.epochs();
     }
 
     GraphSlice slice() {
@@ -170,6 +184,9 @@ final class HostedSlice implements AutoCloseable {
                                 lane,
                                 new Message(Message.Type.SLICE, plan.stageOf(pipeline, level), pipeline, rows, body)));
         state.addWork(System.nanoTime() - begunNanos);
+        if (isFilling(tick)) {
+            state.requireSnapshots();
+        }
         output.sendDeadLetters(tick.epoch(), readsBacklog ? backlog.endEpoch(slice) : takeDeadLetters());
         written.forEach(rows -> output.send(tick.epoch(), rows));
         output.endEpoch(tick.epoch(), slice);

@@ -32,6 +32,9 @@ final class JobJournals implements AutoCloseable {
     private final TemporaryFiles files;
     private final Map<String, Journal> journals = new TreeMap<>();
 
+    /** In place of the journals of a candidate's tables without a key. */
+    private final Map<String, RowSpool> spools = new TreeMap<>();
+
     private record Journal(RowJournal rows, JournalCodec codec) {}
 
     /** @param hasRun whether the job has restored any epoch */
@@ -41,18 +44,31 @@ final class JobJournals implements AutoCloseable {
         this.blobs = blobs;
         this.batches = plan.newCodec();
         this.files = load(blobs, BlobNames.journals(pipeline));
+        JobPipeline own = plan.pipeline(pipeline);
+        boolean isNew = !hasRun && (own.isCandidate() || own.position().epoch() == 0);
         for (String table : tables) {
+            if (plan.isAppendOnly(pipeline, table)) {
+                RowSpool spool = new RowSpool(files, table);
+                if (isNew) {
+                    spool.begin();
+                }
+                spools.put(table, spool);
+                continue;
+            }
             JournalCodec codec = SinkJournals.codec(plan.graph(pipeline), table);
             RowJournal rows = new RowJournal(files, table, codec.layout());
-            if (!hasRun && plan.pipeline(pipeline).position().epoch() == 0) {
-                rows.begin(0, () -> null);
+            if (isNew) {
+                rows.begin(own.position().epoch(), () -> null);
             }
             if (rows.isComplete()) {
                 journals.put(table, new Journal(rows, codec));
             }
         }
         for (String name : files.names()) {
-            if (journals.keySet().stream().map(RowJournal::prefix).noneMatch(name::startsWith)) {
+            boolean isUsed = RowSpool.isFile(name)
+                    ? own.isCandidate()
+                    : journals.keySet().stream().map(RowJournal::prefix).anyMatch(name::startsWith);
+            if (!isUsed) {
                 files.delete(name);
             }
         }
@@ -79,11 +95,14 @@ final class JobJournals implements AutoCloseable {
     /** Adds the rows of a checkpoint that ends with an epoch of the job. */
     void append(List<PendingOutput.Entry> entries, long epoch) throws IOException {
         long firstEpoch = plan.pipeline(pipeline).position().epoch();
-        for (PendingOutput.Entry entry : journals.isEmpty() ? List.<PendingOutput.Entry>of() : entries) {
+        for (PendingOutput.Entry entry : entries) {
             if (entry.pipeline() == pipeline && entry.sink() != PendingOutput.DEAD_LETTERS) {
                 var sink = (GraphNode.SinkNode) plan.graph(pipeline).nodes().get(entry.sink());
                 Journal journal = journals.get(sink.table());
-                if (journal != null) {
+                RowSpool spool = spools.get(sink.table());
+                if (spool != null) {
+                    spool.append(entry.content());
+                } else if (journal != null) {
                     journal.rows()
                             .append(
                                     firstEpoch + entry.epoch(),

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -37,6 +38,7 @@ public final class JobPlan {
     private final List<Graph> graphs = new ArrayList<>();
     private final List<TableLink> links = new ArrayList<>();
     private final int[] firstStages;
+    private final Connectors connectors;
     private final ClassLoader classes;
     private final Lanes lanes;
 
@@ -46,6 +48,7 @@ public final class JobPlan {
      */
     public JobPlan(List<JobPipeline> pipelines, Connectors connectors, ClassLoader classes) {
         this.pipelines = List.copyOf(pipelines);
+        this.connectors = connectors;
         this.classes = classes;
         this.lanes = lanesOf(pipelines);
         this.firstStages = new int[pipelines.size()];
@@ -59,6 +62,7 @@ public final class JobPlan {
 
     private JobPlan(JobPlan other, List<JobPipeline> pipelines) {
         this.pipelines = List.copyOf(pipelines);
+        this.connectors = other.connectors;
         this.classes = other.classes;
         this.lanes = lanesOf(pipelines);
         this.firstStages = other.firstStages;
@@ -130,6 +134,11 @@ public final class JobPlan {
     /** Its sources and sinks cannot be used. */
     public Graph graph(int pipeline) {
         return graphs.get(pipeline);
+    }
+
+    /** That of the version whose state a pipeline has begun with. Each call compiles it. */
+    Graph formerGraph(int pipeline) {
+        return Objects.requireNonNull(pipeline(pipeline).former()).compiler().apply(new TemplateConnectors(connectors));
     }
 
     BatchCodec newCodec() {
@@ -272,6 +281,12 @@ public final class JobPlan {
                 .filter(table ->
                         graph(index).sinksOf(table).stream().noneMatch(sink -> isSinkDivided(index, sink.index())))
                 .toList();
+    }
+
+    /** Whether a pipeline writes a served table that has no key. */
+    boolean isAppendOnly(int pipeline, String table) {
+        return pipeline(pipeline).tables().written().containsKey(table)
+                && graph(pipeline).sinksOf(table).get(0).rows().key().isEmpty();
     }
 
     Sink createSink(GraphNode.SinkNode node) {

@@ -39,6 +39,7 @@ final class RoundCodec {
         });
         InputCut cut = tick.cut();
         writeJson(cut == null ? List.of() : List.of(cut), out);
+        writeJson(tick.candidateCuts(), out);
         out.writeNumber(tick.backlogOf());
         out.writeBoolean(tick.isLast());
         writeJson(Stream.ofNullable(tick.order()).toList(), out);
@@ -62,6 +63,7 @@ final class RoundCodec {
                                 Set.copyOf(readJson(in, SplitName[].class)),
                                 readMap(in, in::readNumber))),
                 readJson(in, InputCut[].class).stream().findAny().orElse(null),
+                readJson(in, InputCut.SourceCut[].class),
                 (int) in.readNumber(),
                 in.readBoolean(),
                 readJson(in, WriteOrder[].class).stream().findAny().orElse(null));

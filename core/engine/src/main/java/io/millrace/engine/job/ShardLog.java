@@ -124,6 +124,12 @@ final class ShardLog {
         isKept = false;
     }
 
+    /** The same, also if it has had no input. */
+    void requireSnapshot() {
+        isKept = false;
+        snapshotBytes = 0;
+    }
+
     /** Whether the snapshot is up to date. */
     boolean isEmpty() {
         return inputBytes == 0;

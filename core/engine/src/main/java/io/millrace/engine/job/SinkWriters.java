@@ -7,6 +7,7 @@ import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.LogEnds;
+import io.millrace.dataflow.MaintainedSink;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
@@ -97,7 +98,13 @@ final class SinkWriters implements AutoCloseable {
      */
     void open(long restoredEpoch, long arrived) {
         join(writers.values().stream().map(writer -> writer.sink).toList());
-        writers.values().forEach(writer -> call(writer, writer.sink::open));
+        for (Writer writer : writers.values()) {
+            if (writer.sink instanceof MaintainedSink table
+                    && pipeline.tables().maintained().contains(writer.node.table())) {
+                call(writer, table::create);
+            }
+            call(writer, writer.sink::open);
+        }
         for (Writer writer : writers.values()) {
             Lineage own = lineage.ofInsert(graph.sinksOf(writer.node.table()).indexOf(writer.node) + 1);
             OptionalLong remembered = TableCalls.write(writer.node.table(), () -> writer.sink.resume(own));

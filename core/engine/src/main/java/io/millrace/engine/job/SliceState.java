@@ -102,6 +102,11 @@ final class SliceState implements GraphSlice.Log {
         }
     }
 
+    /** The last epoch cannot be run again from the logs. */
+    void requireSnapshots() {
+        logs.values().forEach(ShardLog::requireSnapshot);
+    }
+
     /** Replaces all logs with snapshots, so that the blobs are what a state folder has. */
     void settle(GraphSlice slice) {
         logs.values().forEach(ShardLog::abandon);

@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what the slices of one task of stage 0 take in an epoch. Gated sources are taken up to the tick's cut. The readers of a partition
@@ -48,11 +47,13 @@ final class StageInput {
 
     /** Gives each slice its rows. */
     Report.Input feed(Collection<HostedSlice> slices, Tick tick) throws InterruptedException {
-        List<Goal> goals = goals(slices, tick.cut());
-        boolean haveCandidatesCaughtUp = align(goals);
+        List<Goal> goals =
+                goals(slices.stream().filter(slice -> !slice.isFilling(tick)).toList(), tick.sourceCuts());
+        boolean isAnyFilling = goals.size() < slices.size();
+        boolean haveCandidatesCaughtUp = align(goals) && !isAnyFilling;
         Set<Goal> partial = take(goals);
         boolean isWhole = true;
-        long mostRows = 0;
+        long mostRows = isAnyFilling ? Long.MAX_VALUE : 0;
         for (Goal goal : goals) {
             mostRows = Math.max(mostRows, goal.input().feed(goal.slice().slice()));
             boolean isCandidate = goal.slice().isCandidate();
@@ -71,15 +72,13 @@ final class StageInput {
         return new Report.Input(true, isWhole, areAligned(goals), haveCandidatesCaughtUp, mostRows);
     }
 
-    private static List<Goal> goals(Collection<HostedSlice> slices, @Nullable InputCut cut) {
+    private static List<Goal> goals(Collection<HostedSlice> slices, List<InputCut.SourceCut> cuts) {
         List<Goal> goals = new ArrayList<>();
         for (HostedSlice slice : slices) {
             SliceInput input = Objects.requireNonNull(slice.input());
-            List<InputCut.SourceCut> gated = cut == null
-                    ? List.of()
-                    : cut.sources().stream()
-                            .filter(source -> source.pipeline() == slice.pipeline())
-                            .toList();
+            List<InputCut.SourceCut> gated = cuts.stream()
+                    .filter(source -> source.pipeline() == slice.pipeline())
+                    .toList();
             Map<SplitName, Long> limits = new HashMap<>();
             gated.forEach(source ->
                     source.ends().forEach((split, end) -> limits.put(new SplitName(source.source(), split), end)));

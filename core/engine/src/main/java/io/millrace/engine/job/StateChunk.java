@@ -12,11 +12,11 @@ import java.util.function.ObjIntConsumer;
  * @param index 0 for the first piece of the blob
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record StateChunk(int stage, int lane, String blob, int index, byte[] bytes) {
+public record StateChunk(int stage, int lane, String blob, int index, byte[] bytes) {
     /** Fits into a record of Kafka with its default limits. */
     static final int MAX_BYTES = 512 << 10;
 
-    byte[] encode() {
+    public byte[] encode() {
         byte[] name = blob.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(4 * Integer.BYTES + name.length + bytes.length)
                 .putInt(stage)

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +31,9 @@ public record StateExchange(
     /** Hands over all state of a task. Its blobs must have no logs, and its output must be delivered. */
     void leave(JobPlan plan, int stage, Map<Integer, Blobs> lanes, Outlet outlet) throws IOException {
         carried.write(plan, stage, lanes);
-        ChunkFiles.Receiver log = encoded -> {
+        ChunkFiles.Receiver log = chunk -> {
             try {
-                outlet.accept(StateChunk.decode(ByteBuffer.wrap(encoded)));
+                outlet.accept(chunk);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("the export was interrupted");
@@ -59,7 +58,7 @@ public record StateExchange(
                     }
                     try (OutputStream out = StateChunk.divide((bytes, index) -> {
                         try {
-                            chunks.accept(new StateChunk(stage, lane.getKey(), name, index, bytes).encode());
+                            chunks.accept(new StateChunk(stage, lane.getKey(), name, index, bytes));
                         } catch (IOException e) {
                             throw new UncheckedIOException(e);
                         }

@@ -125,7 +125,7 @@ public final class StateImport {
     }
 
     /** Hands over the chunks. If the plan gives the pipeline more shards than the state has, they are split. */
-    public void write(Consumer<byte[]> chunks) throws IOException, InterruptedException {
+    public void write(Consumer<StateChunk> chunks) throws IOException, InterruptedException {
         writeJournals(chunks);
         for (GraphNode.SourceNode node : graph.sources()) {
             TableLink link = plan.linkTo(pipeline, node.index());
@@ -156,7 +156,7 @@ public final class StateImport {
         }
     }
 
-    private void writeJournals(Consumer<byte[]> chunks) throws IOException {
+    private void writeJournals(Consumer<StateChunk> chunks) throws IOException {
         StateFiles files = state.files();
         WriterLayout layout = WriterLayout.of(plan, pipeline);
         if (layout.writers() > 1) {
@@ -183,7 +183,7 @@ public final class StateImport {
         }
     }
 
-    private void write(byte kind, StateInput rest, ShardSplit split, SpillFolder spill, Consumer<byte[]> chunks)
+    private void write(byte kind, StateInput rest, ShardSplit split, SpillFolder spill, Consumer<StateChunk> chunks)
             throws IOException {
         StateOutput whole = StateOutput.of(out -> {
             out.writeByte(kind);
@@ -219,7 +219,7 @@ public final class StateImport {
         return files;
     }
 
-    private void write(StateOutput part, List<SpillFile> files, Consumer<byte[]> chunks) throws IOException {
+    private void write(StateOutput part, List<SpillFile> files, Consumer<StateChunk> chunks) throws IOException {
         StateInput in = part.toInput();
         PartName name = PartName.read(graph, in.readByte(), in);
         InstanceId instance = name.instance();
@@ -237,8 +237,7 @@ public final class StateImport {
         }
     }
 
-    private static OutputStream blob(int stage, int lane, String name, Consumer<byte[]> chunks) {
-        return StateChunk.divide(
-                (bytes, index) -> chunks.accept(new StateChunk(stage, lane, name, index, bytes).encode()));
+    private static OutputStream blob(int stage, int lane, String name, Consumer<StateChunk> chunks) {
+        return StateChunk.divide((bytes, index) -> chunks.accept(new StateChunk(stage, lane, name, index, bytes)));
     }
 }

@@ -131,7 +131,7 @@ public final class Tail extends JobTask {
             export();
             own.finish();
         }
-        own.roundEnded(report);
+        own.roundEnded(report, deliveries.point());
     }
 
     /** The writers open their sinks after the tail, which has then switched the tables, and checked that the job may run. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers checkpoints to the sinks of the tail, and then publishes the job's status. The status is also the record of what has arrived at
- * the destinations that do not remember. Used by the {@link DeliveryThread}, except for {@link #close}.
+ * the destinations that do not remember. Used by the {@link DeliveryThread}, except for {@link #point} and {@link #close}.
  */
 final class TailDeliveries implements AutoCloseable {
     private final JobPlan plan;
@@ -21,7 +21,7 @@ final class TailDeliveries implements AutoCloseable {
     private final List<SinkWriters> writers = new CopyOnWriteArrayList<>();
     private final List<JobJournals> journals;
     private final Map<String, Map<String, Long>> refusedRows = new TreeMap<>();
-    private JobStatus.@Nullable Point point;
+    private volatile JobStatus.@Nullable Point point;
     private long lastCheckpoint;
 
     /** The newest that it has published; the writers may finish an older one afterwards. */
@@ -52,6 +52,10 @@ final class TailDeliveries implements AutoCloseable {
             writers.add(own);
             own.open(restoredEpoch, arrived());
         }
+    }
+
+    JobStatus.@Nullable Point point() {
+        return point;
     }
 
     /** The last epoch that all destinations are known to have. */

@@ -1,8 +1,10 @@
 package io.millrace.engine.job;
 
 import io.millrace.engine.epoch.SplitName;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param conductor identifies it within its process
  * @param epoch counted by the job; a round that runs no epoch has the last one that has run
  * @param pipelines by index; only those for which there is something to say
+ * @param candidateCuts how far candidates may read the job's own tables
  * @param backlogOf the pipeline that reads its {@link LinkBacklog}. Those before it are paused, and none gets input from outside. Else -1
  * @param isLast whether all sources have ended
  */
@@ -21,6 +24,7 @@ record Tick(
         long clockMillis,
         Map<Integer, ForPipeline> pipelines,
         @Nullable InputCut cut,
+        List<InputCut.SourceCut> candidateCuts,
         int backlogOf,
         boolean isLast,
         @Nullable WriteOrder order) {
@@ -46,6 +50,12 @@ record Tick(
             Set<SplitName> heldSplits,
             Map<Integer, Long> exchangeWatermarks) {
         static final ForPipeline NOTHING = new ForPipeline(Set.of(), false, false, Set.of(), Set.of(), Map.of());
+    }
+
+    List<InputCut.SourceCut> sourceCuts() {
+        return cut == null
+                ? candidateCuts
+                : Stream.concat(cut.sources().stream(), candidateCuts.stream()).toList();
     }
 
     boolean readsBacklog() {

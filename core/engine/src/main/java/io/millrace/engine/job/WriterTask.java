@@ -88,7 +88,7 @@ public final class WriterTask extends JobTask {
         }
     }
 
-    /** The first writer has the pipeline's own name, and so fences whoever wrote before the job. */
+    /** The first writer has the pipeline's own name, so it fences the table's previous writer. */
     private void start(Tick tick) throws IOException {
         hasStarted = true;
         boolean hasRun = tick.epoch() > 0;

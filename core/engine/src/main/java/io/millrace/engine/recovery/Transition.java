@@ -47,6 +47,8 @@ public record Transition(
             Set<String> emitting,
             Set<String> idle,
             Set<String> seeded) {
+        public static final int MAX_CHUNKS = 4_096;
+
         public Fill withEpochs(List<Long> others) {
             return new Fill(others, chunksPerShard, empty, emitting, idle, seeded);
         }

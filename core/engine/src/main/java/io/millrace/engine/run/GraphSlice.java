@@ -7,6 +7,7 @@ import io.millrace.dataflow.Idleness;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.recovery.Transition;
 import io.millrace.spill.MemoryBudget;
 import io.millrace.spill.SpillFile;
 import io.millrace.state.StateInput;
@@ -126,6 +127,11 @@ public final class GraphSlice implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Runs the epochs of a fill as they come, in which it must get no input from outside. They cannot be {@linkplain #replay run again}. */
+    public void expect(Transition.Fill fill) {
+        dataflow.follow(Transition.NONE.withFill(fill));
     }
 
     /** Brings the shard of a lane up to date, with what was logged since its restored parts were taken; before the first epoch. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,9 +24,9 @@ class ChunkFilesTest {
     @Test
     void eachLaneGetsItsChunksInOrderFromFilesOfItsOwn() throws IOException {
         List<StateChunk> names = new ArrayList<>();
-        try (ChunkFiles files = new ChunkFiles(folder, bytes -> names.add(StateChunk.decode(ByteBuffer.wrap(bytes))))) {
+        try (ChunkFiles files = new ChunkFiles(folder, names::add)) {
             for (int index = 0; index < 200; index++) {
-                files.add(new StateChunk(1, index % 2, "a", index / 2, new byte[StateChunk.MAX_BYTES]).encode());
+                files.add(new StateChunk(1, index % 2, "a", index / 2, new byte[StateChunk.MAX_BYTES]));
             }
         }
 

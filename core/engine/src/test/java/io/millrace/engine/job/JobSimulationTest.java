@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random lives of a job's real tasks, with failures, aborted checkpoints, lost notifications, and other numbers of workers and writers. Its state
- * is backed up, and moves to a successor, through a state folder, and from a new version that has caught up beside it. The keyed sink equals
+ * is backed up, and moves to a successor, through a state folder, and from a new version that has caught up beside it, from scratch or from
+ * a copy of the state. Operators change their levels on the way. The keyed sink equals
  * the query, gets no row twice or out of order, and its journal has the same rows.
  *
  * <p>{@code -Doracle.from=N -Doracle.seeds=N} select the lives. Sources and sinks have threads, so a seed does not fix all timing.

@@ -122,7 +122,7 @@ class LaneDeliveriesTest {
     }
 
     private static Tick after(long epoch) {
-        return new Tick("", Tick.Kind.RUN, epoch, 0, Map.of(), null, -1, false, null);
+        return new Tick("", Tick.Kind.RUN, epoch, 0, Map.of(), null, List.of(), -1, false, null);
     }
 
     private JobPlan plan() {
@@ -139,7 +139,8 @@ class LaneDeliveriesTest {
                 JobPipeline.Tables.NONE,
                 () -> letters -> {},
                 false,
-                1);
+                1,
+                null);
         return new JobPlan(
                 List.of(pipeline),
                 new MemoryConnectors().sink("counts", any -> new Destination()),

@@ -25,6 +25,7 @@ class RoundCodecTest {
                 Long.MIN_VALUE,
                 Map.of(0, Tick.ForPipeline.NOTHING, 3, own),
                 new InputCut("cut", List.of()),
+                List.of(new InputCut.SourceCut(2, 0, Map.of("t-0", 5L), 9)),
                 3,
                 true,
                 new WriteOrder(1, 2, TailCheckpoint.INITIAL, List.of(new WriteOrder.LastRows(0, 4, 1, 3)), List.of()));

@@ -35,14 +35,14 @@ final class SimulatedJob implements AutoCloseable {
     /**
      * What all attempts of a job have in common.
      *
-     * @param carried null unless it takes over the state of an earlier job
+     * @param carried the state that it takes over from an earlier job
      * @param initialState deletes what it starts from
      */
     record Spec(
             JobPlan plan,
             JobLog log,
             CarriedState.@Nullable Folder imports,
-            @Nullable CarriedInput carried,
+            List<CarriedInput> carried,
             Runnable initialState) {}
 
     /** @param indexes by stage, those of its tasks' stores */
@@ -104,8 +104,10 @@ final class SimulatedJob implements AutoCloseable {
                         name -> new ByteArrayInputStream(
                                 requireNonNull(from.files().get(name))));
             }
-        } else if (spec.carried() != null) {
-            spec.carried().read(stage, store);
+        } else {
+            for (CarriedInput each : spec.carried()) {
+                each.read(stage, store);
+            }
         }
         return store;
     }

@@ -9,6 +9,7 @@ import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.engine.TestGraphs;
+import io.millrace.engine.change.NodeMatch;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.journal.Entries;
 import io.millrace.engine.journal.JournalCodec;
@@ -56,6 +57,9 @@ final class SimulatedJobLife {
     /** With their versions. */
     private final Map<MemorySource, Integer> sources = new HashMap<>();
 
+    /** By version, the level of its counts. */
+    private final Map<Integer, Integer> levels = new HashMap<>();
+
     private int version;
     private int newestVersion;
     private SimulatedJob.Spec spec;
@@ -69,8 +73,8 @@ final class SimulatedJobLife {
         this.folder = folder;
         this.destination = new SimulatedCounts(random.nextBoolean());
         this.isFolded = random.nextBoolean();
-        JobPlan first = plan(List.of(pipeline(0, DataflowPosition.initial(), false)));
-        this.spec = new SimulatedJob.Spec(first, new MemoryJobLog(), null, null, () -> {});
+        JobPlan first = plan(List.of(pipeline(0, DataflowPosition.initial(), false, null)));
+        this.spec = new SimulatedJob.Spec(first, new MemoryJobLog(), null, List.of(), () -> {});
     }
 
     /** Returns the names of the writers that the destination has had. */
@@ -210,15 +214,28 @@ final class SimulatedJobLife {
     private void edit() throws Exception {
         if (spec.plan().size() == 1) {
             moveToSuccessor(true);
-        } else if (hasRun()) {
+        } else if (hasCandidateCaughtUp()) {
             MemoryFolder shared = new MemoryFolder();
             try (StateExport export = export("switch", null, new CarriedState.Export(shared, Set.of(1), Set.of(0)))) {
                 version = newestVersion;
-                JobPlan next = plan(List.of(pipeline(version, export.position(1), false)));
-                CarriedInput.Changes changes = new CarriedInput.Changes(true, 0, Set.of(), Map.of());
-                replaceJob(next, shared, new CarriedInput(shared, 1, changes, next, 0));
+                JobPlan next = plan(List.of(pipeline(version, export.position(1), false, null)));
+                CarriedInput.Changes changes = new CarriedInput.Changes(true, 0, Set.of(), Map.of(), false, null);
+                replaceJob(next, shared, List.of(new CarriedInput(shared, 1, changes, next, 0)));
             }
         }
+    }
+
+    /** Nothing else tells when a candidate that began with state has all its rows. */
+    private boolean hasCandidateCaughtUp() throws Exception {
+        if (spec.plan().pipeline(1).fill() == null) {
+            return hasRun();
+        }
+        for (int rounds = random.nextInt(20); rounds > 0; rounds--) {
+            assertThat(job().step()).isTrue();
+        }
+        checkpoint(2);
+        JobStatus status = spec.log().lastStatus();
+        return status != null && status.point() != null && status.point().haveCandidatesCaughtUp();
     }
 
     /** It drops a candidate that it has. */
@@ -228,16 +245,51 @@ final class SimulatedJobLife {
         }
         MemoryFolder shared = new MemoryFolder();
         try (StateExport export = export("carry", null, new CarriedState.Export(shared, Set.of(0), Set.of()))) {
-            List<JobPipeline> pipelines = new ArrayList<>(List.of(pipeline(version, export.position(0), false)));
-            if (addsCandidate) {
-                pipelines.add(pipeline(++newestVersion, DataflowPosition.initial(), true));
+            DataflowPosition position = export.position(0);
+            int level = level(version);
+            boolean isMigrated = random.nextBoolean();
+            levels.put(version, isMigrated ? 1 + random.nextInt(3) : level);
+            List<JobPipeline> pipelines = new ArrayList<>(
+                    List.of(pipeline(version, position, false, isMigrated ? former(version, level, null) : null)));
+            List<CarriedInput.Changes> changes =
+                    new ArrayList<>(List.of(isMigrated ? migration(level, version, null) : CarriedInput.Changes.NONE));
+            if (addsCandidate && random.nextBoolean()) {
+                pipelines.add(pipeline(++newestVersion, DataflowPosition.initial(), true, null));
+            } else if (addsCandidate) {
+                newestVersion += 3 - (newestVersion - version) % 3; // it counts the same words
+                Graph graph = plan(List.of(pipeline(newestVersion, position, true, null)))
+                        .graph(0);
+                List<String> before = graph.keys().subList(0, level(newestVersion) + 1);
+                Migration.Fill fill = new Migration.Fill(1, Set.of(before.get(before.size() - 1)), Set.copyOf(before));
+                pipelines.add(pipeline(newestVersion, position, true, former(version, level, fill)));
+                changes.add(migration(level, newestVersion, fill));
             }
             JobPlan next = plan(pipelines);
-            replaceJob(next, shared, new CarriedInput(shared, 0, CarriedInput.Changes.NONE, next, 0));
+            replaceJob(
+                    next,
+                    shared,
+                    IntStream.range(0, changes.size())
+                            .mapToObj(index -> new CarriedInput(shared, 0, changes.get(index), next, index))
+                            .toList());
         }
     }
 
-    private void replaceJob(JobPlan next, MemoryFolder shared, CarriedInput carried) {
+    private int level(int ofVersion) {
+        return levels.computeIfAbsent(ofVersion, first -> 1 + random.nextInt(3));
+    }
+
+    private static JobPipeline.Former former(int ofVersion, int level, Migration.@Nullable Fill fill) {
+        return new JobPipeline.Former(connectors -> graph(connectors, NAME + ofVersion, level), fill);
+    }
+
+    private CarriedInput.Changes migration(int fromLevel, int toVersion, Migration.@Nullable Fill fill) {
+        List<NodeMatch> matches = List.of(
+                new NodeMatch(0, 0, true, List.of(), true, true),
+                new NodeMatch(fromLevel, level(toVersion), true, List.of(), true, true));
+        return CarriedInput.Changes.of(new Migration(matches, Set.of(), fill), Map.of());
+    }
+
+    private void replaceJob(JobPlan next, MemoryFolder shared, List<CarriedInput> carried) {
         spec = new SimulatedJob.Spec(next, new MemoryJobLog(), null, carried, shared.files::clear);
         complete = null;
     }
@@ -251,7 +303,7 @@ final class SimulatedJobLife {
         MemoryFolder returns = random.nextBoolean() ? new MemoryFolder() : null;
         try (StateExport export = export(moves ? "move" : "backup", returns, CarriedState.Export.NOTHING)) {
             export.write(0, target);
-            JobPlan next = plan(List.of(pipeline(version, export.position(0), false)));
+            JobPlan next = plan(List.of(pipeline(version, export.position(0), false, null)));
             try (SettledState state =
                     SettledState.open(target, NAME, next.graph(0).keys())) {
                 assertThat(journal(state, next.graph(0))).isEqualTo(destination.counts());
@@ -265,16 +317,19 @@ final class SimulatedJobLife {
     private void upload(StateImport state, JobPlan next) throws Exception {
         MemoryJobLog log = new MemoryJobLog();
         MemoryFolder shared = new MemoryFolder();
-        List<byte[]> chunks = new ArrayList<>();
+        List<StateChunk> chunks = new ArrayList<>();
         state.write(chunks::add);
         int inTopic = random.nextInt(chunks.size() + 1);
-        log.imported.addAll(chunks.subList(0, inTopic));
-        try (ChunkFiles files = new ChunkFiles(shared, log.imported::add)) {
-            for (byte[] chunk : chunks.subList(inTopic, chunks.size())) {
+        ChunkFiles.Receiver topic = chunk -> log.imported.add(chunk.encode());
+        for (StateChunk chunk : chunks.subList(0, inTopic)) {
+            topic.accept(chunk);
+        }
+        try (ChunkFiles files = new ChunkFiles(shared, topic)) {
+            for (StateChunk chunk : chunks.subList(inTopic, chunks.size())) {
                 files.add(chunk);
             }
         }
-        spec = new SimulatedJob.Spec(next, log, shared, null, shared.files::clear);
+        spec = new SimulatedJob.Spec(next, log, shared, List.of(), shared.files::clear);
         complete = null;
     }
 
@@ -292,20 +347,23 @@ final class SimulatedJobLife {
         return SimulatedCounts.lastCounts(entries.isEmpty() ? List.of() : List.of(codec.decode(entries)));
     }
 
-    private JobPipeline pipeline(int ofVersion, DataflowPosition position, boolean isCandidate) {
+    private JobPipeline pipeline(
+            int ofVersion, DataflowPosition position, boolean isCandidate, JobPipeline.@Nullable Former former) {
+        int level = level(ofVersion);
         int writers = isCandidate ? 1 : 1 + random.nextInt(MAX_WORKERS);
-        story.add("version " + ofVersion + " with " + writers + " writers");
+        story.add("version " + ofVersion + " with " + writers + " writers" + (former == null ? "" : ", from another"));
         return new JobPipeline(
                 new Lineage(isCandidate ? NAME + "@next" : NAME, "v" + ofVersion),
-                connectors -> graph(connectors, NAME + ofVersion),
+                connectors -> graph(connectors, NAME + ofVersion, level),
                 position,
                 List.of(),
                 ofVersion,
                 new JobPipeline.Tables(
-                        Map.of(), Map.of(), isFolded ? Set.of(TABLE) : Set.of(), Set.of(), Set.of(TABLE)),
+                        Map.of(), Map.of(), isFolded ? Set.of(TABLE) : Set.of(), Set.of(), Set.of(TABLE), Set.of()),
                 () -> letters -> {},
                 isCandidate,
-                writers);
+                writers,
+                former);
     }
 
     private JobPlan plan(List<JobPipeline> pipelines) {
@@ -315,7 +373,7 @@ final class SimulatedJobLife {
         return new JobPlan(pipelines, connectors, getClass().getClassLoader());
     }
 
-    private static Graph graph(Connectors connectors, String input) {
+    private static Graph graph(Connectors connectors, String input, int level) {
         TableDefinition words = new TableDefinition(input, input, TestGraphs.WORDS, List.of(), List.of(), Map.of());
         TableDefinition counts =
                 new TableDefinition(TABLE, TABLE, TestGraphs.COUNTS, List.of(), List.of("word"), Map.of());
@@ -331,6 +389,7 @@ final class SimulatedJobLife {
                         Long.MAX_VALUE,
                         List.of())),
                 connectors.createSink(
-                        new SinkRequest(counts, TestGraphs.COUNTS, List.of(), Set.of(RowKind.UPDATE_AFTER))));
+                        new SinkRequest(counts, TestGraphs.COUNTS, List.of(), Set.of(RowKind.UPDATE_AFTER))),
+                level);
     }
 }

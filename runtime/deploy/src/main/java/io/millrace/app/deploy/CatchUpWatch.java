@@ -59,7 +59,7 @@ final class CatchUpWatch {
      */
     BooleanSupplier presentInputRead(String name, Supplier<@Nullable JobView> job) {
         return new BooleanSupplier() {
-            private Progress.CatchUp target = new Progress.CatchUp(Map.of(), List.of());
+            private Progress.CatchUp target = new Progress.CatchUp(Map.of(), List.of(), null);
             private @Nullable InputCommit commit;
 
             @Override
@@ -71,7 +71,7 @@ final class CatchUpWatch {
                 }
                 List<KafkaScan> scans = folder.scans(deployment);
                 if (commit == null || commit.isOfNewJob(now.checkpoints())) {
-                    target = new Progress.CatchUp(Progress.ends(scans), List.of());
+                    target = new Progress.CatchUp(Progress.ends(scans), List.of(), null);
                     commit = new InputCommit(now.checkpoints());
                 }
                 boolean hasNoLag = hasNoLag(now, commit);

@@ -8,22 +8,34 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * The part of an edit that is applied on the cluster, by pipeline. {@code millrace up} applies the rest afterwards.
  *
- * @param rebuilt those whose new versions are computed from the beginning of their input, beside the old ones
- * @param continued those whose new versions take the state as it is
+ * @param rebuilt those whose new versions are computed beside the old ones
+ * @param continued those whose new versions continue where the old ones stop
  */
 record ClusterEdit(Set<String> rebuilt, Set<String> continued) {
     /** What a pipeline needs by itself. */
     enum Way {
         UNCHANGED,
         CONTINUE,
+        /** Its tables get the rows that differ. */
         REBUILD,
+        /** The same for a table that has to be emptied, and whose readers therefore start again. */
+        REPLACE,
         IN_SERVER
+    }
+
+    /** The most that happens to any table that a pipeline reads. */
+    enum Input {
+        KEPT,
+        REBUILT,
+        REPLACED
     }
 
     /**
@@ -36,13 +48,20 @@ record ClusterEdit(Set<String> rebuilt, Set<String> continued) {
     static ClusterEdit of(
             Map<String, JobPipeline.Tables> running,
             Map<String, JobPipeline.Tables> wanted,
-            Function<String, Way> ways) {
+            BiFunction<String, Input, Way> ways) {
         Set<String> waiting = new HashSet<>(running.keySet());
         waiting.removeAll(wanted.keySet());
         boolean mayBeRename = !waiting.isEmpty();
         Map<String, Way> changed = new LinkedHashMap<>();
-        for (String name : wanted.keySet()) {
-            Way way = mayBeRename && !running.containsKey(name) ? Way.IN_SERVER : ways.apply(name);
+        for (Map.Entry<String, JobPipeline.Tables> each : wanted.entrySet()) {
+            String name = each.getKey();
+            Predicate<Way> readsAny = kind -> !Collections.disjoint(
+                    each.getValue().read().values(),
+                    topics(wanted, having(changed, Set.of(kind)), JobPipeline.Tables::written));
+            Input input = readsAny.test(Way.REPLACE)
+                    ? Input.REPLACED
+                    : readsAny.test(Way.REBUILD) ? Input.REBUILT : Input.KEPT;
+            Way way = mayBeRename && !running.containsKey(name) ? Way.IN_SERVER : ways.apply(name, input);
             if (way == Way.IN_SERVER) {
                 waiting.add(name);
             } else if (way != Way.UNCHANGED) {
@@ -66,7 +85,8 @@ record ClusterEdit(Set<String> rebuilt, Set<String> continued) {
                 }
             });
         } while (waiting.size() > known);
-        return new ClusterEdit(having(changed, Way.REBUILD), having(changed, Way.CONTINUE));
+        return new ClusterEdit(
+                having(changed, Set.of(Way.REBUILD, Way.REPLACE)), having(changed, Set.of(Way.CONTINUE)));
     }
 
     private static Set<String> topics(
@@ -79,9 +99,10 @@ record ClusterEdit(Set<String> rebuilt, Set<String> continued) {
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    private static Set<String> having(Map<String, Way> ways, Way way) {
-        return ways.keySet().stream()
-                .filter(name -> ways.get(name) == way)
+    private static Set<String> having(Map<String, Way> ways, Set<Way> kinds) {
+        return ways.entrySet().stream()
+                .filter(each -> kinds.contains(each.getValue()))
+                .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 

@@ -30,6 +30,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.factories.DecodingFormatFactory;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
@@ -66,8 +67,9 @@ final class ClusterJar {
 
     /** The same for a job that runs the native engine. */
     static JobJar of(JobSpec spec, PipelineRuntime runtime, Collection<String> libraries) throws IOException {
-        List<PlannedScript> scripts =
-                spec.all().stream().map(JobSpec.Pipeline::script).toList();
+        List<PlannedScript> scripts = Stream.concat(
+                        spec.all().stream().map(JobSpec.Pipeline::script), spec.formers().values().stream())
+                .toList();
         Map<String, String> files = new TreeMap<>(WorkerScripts.resources());
         files.put(JobSpec.FILE, Json.mapper().writeValueAsString(spec));
         JobJar jar = new JobJar(JobMain.class, files, scripts, runtime.userClasses(), libraries)

@@ -2,7 +2,7 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.flink.KafkaScan;
 import io.millrace.app.job.JobStart;
-import io.millrace.app.job.KafkaJobLog;
+import io.millrace.app.job.StatusLog;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.ServedOptions;
@@ -12,11 +12,13 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
+import io.millrace.flink.cluster.SessionCluster;
 import io.millrace.flink.job.TrackedTableFactory;
 import io.millrace.planner.result.PlannedTable;
 import java.io.FileNotFoundException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -38,18 +41,25 @@ final class ClusterPipeline {
     private static final long LOOK_MILLIS = 250;
     private static final long START_MILLIS = 60_000;
 
+    /** The last checkpoint of a lost job is the one that it has reported, or a later one. A savepoint that it has not reported may lie between. */
+    private static final int LOST_JOB_ATTEMPTS = 3;
+
     private final Deployments folder;
-    private final FlinkCluster cluster;
+    private final SessionCluster cluster;
     private Deployment now;
 
     ClusterPipeline(Deployments folder, Deployment now) {
         this.folder = folder;
         this.now = now;
-        this.cluster = new FlinkCluster(now.address());
+        this.cluster = folder.site().cluster(now.address());
     }
 
     Deployment now() {
         return now;
+    }
+
+    SessionCluster cluster() {
+        return cluster;
     }
 
     void become(Deployment next) {
@@ -78,6 +88,9 @@ final class ClusterPipeline {
 
     /** A job of the native engine cannot repeat what it has delivered, so it needs the savepoint of a stop that was interrupted. */
     private void noteUnrecordedStop() {
+        if (now.engine() != null && !now.isStopped() && stateOfJob() == null) {
+            noteUnrecordedRestart();
+        }
         if (now.engine() != null
                 && !now.isStopped()
                 && stateOfJob() != null
@@ -92,13 +105,17 @@ final class ClusterPipeline {
     }
 
     /**
-     * Whether a command has left it stopped, or has recorded a job without submitting it.
+     * Whether a command has left it stopped or canceled, or has recorded a job without submitting it.
      *
      * @param earlierJobId the one that it had before that command
      */
     boolean isInterrupted(String earlierJobId) {
         noteUnrecordedStop();
-        return now.isStopped() || (!now.jobId().equals(earlierJobId) && stateOfJob() == null);
+        if (now.isStopped() || now.jobId().equals(earlierJobId)) {
+            return now.isStopped();
+        }
+        String state = stateOfJob();
+        return state == null || state.equals("CANCELED");
     }
 
     /** Whether all its input has ended, after which Flink keeps no state. */
@@ -112,45 +129,54 @@ final class ClusterPipeline {
     }
 
     Optional<JobStatus> lastStatus() {
-        try (KafkaJobLog log = folder.openLog(now)) {
-            return Optional.ofNullable(log.retrying(log::lastStatus));
+        try (StatusLog log = folder.statusLog(now)) {
+            return Optional.ofNullable(log.readStatus());
         }
     }
 
     /** A cluster that was restarted has forgotten the job, but not deleted its last checkpoint, which the job has reported or was about to. */
     private boolean startFromLostJob() {
+        for (Deployment next : successorsOfLostJob()) {
+            ClusterPipeline attempt = new ClusterPipeline(folder, next);
+            try {
+                if (attempt.stateOfJob() == null) {
+                    attempt.send(Map.of());
+                }
+            } catch (SessionCluster.Refusal e) {
+                continue; // it has no such checkpoint
+            }
+            if (!"FAILED".equals(attempt.stateOfJob())) {
+                become(next); // only now, so that the record keeps naming the lost job's checkpoints
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void noteUnrecordedRestart() {
+        for (Deployment next : successorsOfLostJob()) {
+            String state = new ClusterPipeline(folder, next).stateOfJob();
+            if (state != null && !state.equals("FAILED")) {
+                become(next);
+                return;
+            }
+        }
+    }
+
+    /** From each checkpoint that may be its last, the newest first. Their ids are always the same, so that one is found that was started but not recorded. */
+    private List<Deployment> successorsOfLostJob() {
         long reported = lastStatus().map(JobStatus::checkpoint).orElse(0L);
         String root = folder.spec(now)
                 .configuration()
                 .getOrDefault(CheckpointingOptions.CHECKPOINTS_DIRECTORY.key(), cluster.checkpointFolder());
-        Deployment lost = now;
-        for (long number = reported + 1; root != null && number >= Math.max(1, reported); number--) {
-            // The record stays as it is until the cluster has accepted the checkpoint.
-            Deployment next = lost.goingOnAt(root.replaceFirst("/+$", "") + "/" + lost.jobId() + "/chk-" + number)
-                    .started(idAfter(lost.jobId(), number));
-            now = next;
-            try {
-                if (stateOfJob() == null) {
-                    send(Map.of());
-                }
-                if (!"FAILED".equals(stateOfJob())) {
-                    become(next);
-                    return true;
-                }
-            } catch (MillraceException e) {
-                now = lost;
-                var unused = cluster.describe(); // throws if it is the cluster that has failed, and not the checkpoint
-            }
+        List<Deployment> successors = new ArrayList<>();
+        for (int ahead = LOST_JOB_ATTEMPTS - 1; root != null && ahead >= 0 && reported + ahead > 0; ahead--) {
+            UUID id = UUID.nameUUIDFromBytes((now.jobId() + "+" + ahead).getBytes(StandardCharsets.UTF_8));
+            successors.add(
+                    now.goingOnAt(root.replaceFirst("/+$", "") + "/" + now.jobId() + "/chk-" + (reported + ahead))
+                            .started(id.toString().replace("-", "")));
         }
-        now = lost;
-        return false;
-    }
-
-    /** The same in each attempt, so that a job is found that was started but not recorded. */
-    private static String idAfter(String jobId, long checkpoint) {
-        return UUID.nameUUIDFromBytes((jobId + checkpoint).getBytes(StandardCharsets.UTF_8))
-                .toString()
-                .replace("-", "");
+        return successors;
     }
 
     /** Flink's word for it; null if the cluster does not know the job any more. */
@@ -167,7 +193,7 @@ final class ClusterPipeline {
     }
 
     private void submit() {
-        cancelExport();
+        endExport();
         become(now.started(newJobId()));
         send(Map.of());
     }
@@ -176,12 +202,13 @@ final class ClusterPipeline {
         return UUID.randomUUID().toString().replace("-", "");
     }
 
-    /** Starts a job that writes the state of this stopped one to a topic, or to a shared folder, and ends. */
+    /** Starts a job that writes the state of this stopped one to a topic, or to a shared folder. {@link #endExport} has to follow. */
     void export(String topic, JobStart.@Nullable Carry carry, @Nullable TransferFolder returns) {
-        cancelExport();
+        endExport();
         become(now.exporting(newJobId()));
         Map<String, String> options = new HashMap<>();
         options.put(JobStart.EXPORT_OPTION, topic);
+        options.put(JobStart.AWAIT_CANCEL_OPTION, "true");
         options.put("pipeline.name", now.name() + (carry == null ? " (returning its state)" : " (saving its state)"));
         Optional.ofNullable(carry).ifPresent(some -> options.put(JobStart.CARRY_OPTION, some.toOption()));
         Optional.ofNullable(returns).ifPresent(some -> options.put(JobStart.RETURN_OPTION, some.location()));
@@ -195,16 +222,33 @@ final class ClusterPipeline {
     }
 
     /** Without a slash at its end. */
-    static String savepointFolder(Deployment job, FlinkCluster cluster) {
+    static String savepointFolder(Deployment job, SessionCluster cluster) {
         String savepoints = job.savepoints() == null ? cluster.describe().savepoints() : job.savepoints();
         return Objects.requireNonNull(savepoints, "checked when it was deployed")
                 .replaceFirst("/+$", "");
     }
 
-    /** An abandoned export job may still wait for slots, and would fence the sinks' next writer when it starts. */
-    void cancelExport() {
-        if (now.engine() != null && now.isStopped() && !now.awaitsFirstJob()) {
-            abandon();
+    /** An export job that is left keeps its slots, and fences the sinks' next writer when it starts. */
+    void endExport() {
+        if (now.engine() == null || !now.isStopped() || now.awaitsFirstJob()) {
+            return;
+        }
+        try {
+            cluster.cancel(now.jobId());
+        } catch (MillraceException e) {
+            String state = stateOfJob();
+            if (state != null && !state.equals("FAILED") && !cluster.hasFinished(now.jobId())) {
+                throw e;
+            }
+        }
+    }
+
+    /** The same if the cluster answers. */
+    void tryToEndExport() {
+        try {
+            endExport();
+        } catch (MillraceException e) {
+            // The next start tries again.
         }
     }
 
@@ -242,6 +286,15 @@ final class ClusterPipeline {
 
     /** @param needsState whether to refuse if the state of a failing job would be lost */
     void stop(boolean needsState) {
+        stop(needsState, cluster::stop);
+    }
+
+    /** Like {@link #stop()}, but the job ends as canceled. {@link JobOperation#expectCancel} has to precede it. */
+    void suspend() {
+        stop(true, cluster::cancelWithSavepoint);
+    }
+
+    private void stop(boolean needsState, BiFunction<String, @Nullable String, String> withSavepoint) {
         noteUnrecordedStop();
         if (now.isStopped()) {
             return;
@@ -261,7 +314,7 @@ final class ClusterPipeline {
                 awaitRunning(); // an interrupted move may just have submitted it
                 overcome = cluster.exceptions(now.jobId());
             }
-            savepoint = cluster.stop(now.jobId(), now.savepoints());
+            savepoint = withSavepoint.apply(now.jobId(), now.savepoints());
             Steps.done("job stopped");
         } catch (MillraceException e) {
             noteUnrecordedStop(); // an interrupted stop may have ended only now
@@ -353,8 +406,8 @@ final class ClusterPipeline {
         if (ended.engine() == null) {
             return;
         }
-        TransferFolder.deleteImport(ended);
-        try (KafkaJobLog log = folder.openLog(ended)) {
+        TransferFolder.deleteImport(ended, folder.site().cluster(ended.address()));
+        try (StatusLog log = folder.statusLog(ended)) {
             log.delete();
         } catch (KafkaException | MillraceException e) {
             // Two small records stay, and a transfer expires.
@@ -366,7 +419,7 @@ final class ClusterPipeline {
     /** Ends its job, and records that the next one starts from scratch. */
     void discard() {
         Deployment before = now;
-        cancelExport();
+        tryToEndExport();
         String state = now.isStopped() ? null : stateOfJob();
         if (state != null && !state.equals("FAILED") && !state.equals("CANCELED") && !state.equals("FINISHED")) {
             cluster.cancel(now.jobId());
@@ -410,7 +463,8 @@ final class ClusterPipeline {
      * @throws MillraceException if they do not, with the first thing that went wrong
      */
     void awaitRunning() {
-        long deadline = System.nanoTime() + Duration.ofMillis(START_MILLIS).toNanos();
+        long deadline =
+                folder.site().nanoTime() + Duration.ofMillis(START_MILLIS).toNanos();
         while (true) {
             List<FlinkCluster.JobException> exceptions = List.of();
             try {
@@ -422,14 +476,15 @@ final class ClusterPipeline {
                 }
             } catch (MillraceException e) {
                 // A failed request says nothing about the job, and the caller would cancel it.
-                if (e.code() != ErrorCode.UNAVAILABLE || System.nanoTime() > deadline) {
+                if (e.code() != ErrorCode.UNAVAILABLE || folder.site().nanoTime() > deadline) {
                     throw e;
                 }
             }
             requireNone(exceptions);
-            if (System.nanoTime() > deadline && cluster.isRestoring(now.jobId())) {
-                deadline = System.nanoTime() + Duration.ofMillis(START_MILLIS).toNanos();
-            } else if (System.nanoTime() > deadline) {
+            if (folder.site().nanoTime() > deadline && cluster.isRestoring(now.jobId())) {
+                deadline = folder.site().nanoTime()
+                        + Duration.ofMillis(START_MILLIS).toNanos();
+            } else if (folder.site().nanoTime() > deadline) {
                 throw new MillraceException(
                         ErrorCode.EXHAUSTED,
                         "The cluster has not started all tasks of " + now.name() + " within a minute",
@@ -437,7 +492,7 @@ final class ClusterPipeline {
                         null);
             }
             try {
-                Thread.sleep(LOOK_MILLIS);
+                folder.site().pause(LOOK_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new MillraceException(ErrorCode.UNAVAILABLE, "Interrupted while a job started", null, e);

@@ -69,7 +69,7 @@ public final class DeployClient {
 
     /** One for the checks before {@link #run}, and for Kubernetes. */
     public JobDeployer deployer(JobOperation operation) {
-        return new JobDeployer(operation, target, runtime, notices, harm -> {
+        return JobDeployer.of(operation, target, runtime, notices, harm -> {
             boolean agrees = consent.covers(harm) || question.test(harm);
             if (agrees) {
                 notices.accept("Accepted: " + harm);

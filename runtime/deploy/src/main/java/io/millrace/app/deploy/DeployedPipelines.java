@@ -92,7 +92,7 @@ public final class DeployedPipelines extends RecordedPipelines {
         Consumer<String> ofLeader = notices;
         try {
             if (ofLeader != null && JobOperation.isRecorded(project)) {
-                Optional.ofNullable(JobOperation.tryBegin(project, ofLeader)).ifPresent(JobOperation::close);
+                Optional.ofNullable(JobOperation.tryBegin(folder, ofLeader)).ifPresent(JobOperation::close);
             }
             problem = null;
         } catch (MillraceException | KafkaException e) {
@@ -343,7 +343,7 @@ public final class DeployedPipelines extends RecordedPipelines {
         if (new Deployments(folder).having(name).isEmpty()) {
             return null;
         }
-        JobOperation operation = JobOperation.tryBegin(folder, LOG::info);
+        JobOperation operation = JobOperation.tryBegin(new Deployments(folder), LOG::info);
         if (operation == null) {
             throw new MillraceException(
                     ErrorCode.IN_USE,

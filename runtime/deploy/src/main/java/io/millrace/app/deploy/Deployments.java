@@ -5,10 +5,12 @@ import io.millrace.app.flink.KafkaScan;
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.job.KafkaJobLog;
+import io.millrace.app.job.StatusLog;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.Steps;
 import io.millrace.flink.job.JobJar;
 import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
@@ -39,6 +41,8 @@ final class Deployments {
     private static final ObjectMapper JSON = Json.mapper();
     private static final String ENDING = ".json";
 
+    private final Path project;
+    private final JobSite site;
     private final Path folder;
     private final Map<String, Scans> scansByName = new ConcurrentHashMap<>();
     private final Map<String, Spec> specsByName = new ConcurrentHashMap<>();
@@ -62,7 +66,29 @@ final class Deployments {
 
     /** @param project the folder with the SQL files */
     Deployments(Path project) {
+        this(project, JobSite.REAL);
+    }
+
+    Deployments(Path project, JobSite site) {
+        this.project = project;
+        this.site = site;
         this.folder = FolderClaim.marks(project).resolve("deployed");
+    }
+
+    Path project() {
+        return project;
+    }
+
+    JobSite site() {
+        return site;
+    }
+
+    boolean hasServer() {
+        return site.hasServer(project);
+    }
+
+    StatusLog statusLog(Deployment deployment) {
+        return site.openLog(spec(deployment).broker(), deployment.progress().run());
     }
 
     /** The deployment that has this name, or a pipeline with it. */
@@ -246,6 +272,7 @@ final class Deployments {
         } catch (IOException e) {
             throw cannotBe("written", file, e);
         }
+        Steps.done("record saved");
     }
 
     /** Takes back the record of a job that has delivered nothing. The one that it was to replace takes its place. */
@@ -274,6 +301,7 @@ final class Deployments {
     void remove(String name) {
         try {
             Files.deleteIfExists(file(name));
+            Steps.done("record removed");
             for (Mark mark : Mark.values()) {
                 Files.deleteIfExists(file(name, mark));
             }

@@ -3,6 +3,7 @@ package io.millrace.app.deploy;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.flink.cluster.FlinkCluster;
+import io.millrace.flink.cluster.SessionCluster;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -13,13 +14,16 @@ final class FailureWatch {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClusterPipeline job;
-    private final FlinkCluster cluster;
+    private final JobSite site;
+    private final SessionCluster cluster;
     private final Instant since;
-    private long dueNanos = System.nanoTime();
+    private long dueNanos;
 
-    FailureWatch(ClusterPipeline job) {
+    FailureWatch(ClusterPipeline job, JobSite site) {
+        this.site = site;
+        this.dueNanos = site.nanoTime();
         this.job = job;
-        this.cluster = new FlinkCluster(job.now().address());
+        this.cluster = job.cluster();
         this.since = cluster.exceptions(job.now().jobId()).stream()
                 .map(FlinkCluster.JobException::at)
                 .max(Instant::compareTo)
@@ -28,10 +32,10 @@ final class FailureWatch {
 
     /** Throws if the job has ended, or has failed several times since this was created and has no checkpoint since. */
     void check() {
-        if (System.nanoTime() - dueNanos < 0) {
+        if (site.nanoTime() - dueNanos < 0) {
             return;
         }
-        dueNanos = System.nanoTime() + INTERVAL_NANOS;
+        dueNanos = site.nanoTime() + INTERVAL_NANOS;
         String state = job.stateOfJob();
         List<FlinkCluster.JobException> failures = state == null
                 ? List.of()

@@ -1,7 +1,6 @@
 package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
-import io.millrace.app.job.JobStart;
 import io.millrace.app.pipeline.InputAge;
 import io.millrace.app.pipeline.JobPipelineView;
 import io.millrace.dataflow.SourceProblem;
@@ -48,7 +47,7 @@ final class HostedStatuses {
 
     HostedStatuses(JobSpec spec, ClassLoader userClasses) {
         this.spec = spec;
-        this.plan = spec.compile(JobStart.fromScratch("", spec.allNames(), 1), userClasses);
+        this.plan = spec.compileWithoutState(userClasses);
         for (int index = 0; index < spec.pipelines().size(); index++) {
             JobSpec.Pipeline pipeline = spec.pipelines().get(index);
             views.add(new JobPipelineView(pipeline.name(), pipeline.script(), plan.graph(index), userClasses));

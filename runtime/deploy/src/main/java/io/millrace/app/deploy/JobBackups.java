@@ -15,16 +15,19 @@ import java.util.function.Consumer;
 
 /** A job cannot repeat its epochs, so only the state of a stopped one matches the log. */
 public final class JobBackups implements JobStates {
-    private final Path project;
     private final Deployments folder;
-    private final StateMoves moves;
+    private final StateReturn returns;
     private final Consumer<String> notices;
 
-    public JobBackups(Path project, PipelineStates states, PipelineRuntime runtime, Consumer<String> notices) {
-        this.project = project;
-        this.folder = new Deployments(project);
-        this.moves = new StateMoves(folder, states, runtime, notices);
+    JobBackups(Deployments folder, LocalStates states, Consumer<String> notices) {
+        this.folder = folder;
+        this.returns = new StateReturn(folder, states, notices);
         this.notices = notices;
+    }
+
+    public static JobStates of(Path project, PipelineStates states, PipelineRuntime runtime, Consumer<String> notices) {
+        Deployments folder = new Deployments(project);
+        return new JobBackups(folder, new StateMoves(folder, states, runtime, notices), notices);
     }
 
     /** For a project whose embedded broker does not run, and which jobs therefore cannot reach. */
@@ -43,9 +46,9 @@ public final class JobBackups implements JobStates {
             return SKIP.pause();
         }
         try {
-            JobOperation operation = JobOperation.begin(project, notices);
+            JobOperation operation = JobOperation.begin(folder, notices);
             try {
-                List<Deployment> paused = fetchStates();
+                List<Deployment> paused = fetchStates(operation);
                 return new Paused(
                         paused.stream().map(JobBackups::effect).toList(),
                         file -> paused.stream().anyMatch(job -> Deployments.isFileOf(job.name(), file)),
@@ -61,7 +64,7 @@ public final class JobBackups implements JobStates {
         }
     }
 
-    private List<Deployment> fetchStates() throws IOException, InterruptedException {
+    private List<Deployment> fetchStates(JobOperation operation) throws IOException, InterruptedException {
         List<ClusterPipeline> jobs = new ArrayList<>();
         for (Deployment each : folder.all()) {
             if (!each.isOnSessionCluster()) {
@@ -75,8 +78,9 @@ public final class JobBackups implements JobStates {
         jobs.removeIf(ClusterPipeline::hasEnded); // its tables are complete, and it stays on record
         for (ClusterPipeline job : jobs) {
             notices.accept(job.now().name() + " stops on its cluster while the backup fetches its state.");
-            job.stop();
-            var unused = moves.download(job, Set.of(), Set.of());
+            operation.expectCancel(job.now());
+            job.suspend();
+            var unused = returns.fetch(job, Set.of(), Set.of());
         }
         return jobs.stream().map(ClusterPipeline::now).toList();
     }

@@ -4,12 +4,12 @@ import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.planner.result.PlannedScript;
-import io.millrace.serve.pipeline.ChangePlan;
 import io.millrace.server.project.Project;
 import java.io.IOException;
 import java.net.URI;
@@ -36,10 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class JobDeployer {
     private final JobOperation operation;
     private final JobFiles files;
-    private final OperatorDeployer operator;
+    private final @Nullable OperatorDeployer operator;
     private final Deployments folder;
     private final JobHandover handover;
-    private final PipelineRuntime runtime;
     private final Consumer<String> notices;
     private final String name;
 
@@ -64,21 +63,30 @@ public final class JobDeployer {
         Deployment of(Map<String, PlannedScript> scripts) throws IOException;
     }
 
+    /** @param operator null if there is only a session cluster */
+    JobDeployer(JobOperation operation, JobFiles files, @Nullable OperatorDeployer operator, Consumer<String> notices) {
+        this.operation = operation;
+        this.files = files;
+        this.operator = operator;
+        this.folder = files.folder();
+        this.handover = new JobHandover(operation, files, notices);
+        this.notices = notices;
+        this.name = files.name();
+    }
+
     /** @param consent gets a description of a harm, and says whether the user accepts it */
-    JobDeployer(
+    static JobDeployer of(
             JobOperation operation,
             Target target,
             PipelineRuntime runtime,
             Consumer<String> notices,
             Predicate<String> consent) {
-        this.operation = operation;
-        this.files = new JobFiles(target, runtime, notices, consent);
-        this.operator = new OperatorDeployer(files, notices, consent);
-        this.folder = files.folder();
-        this.handover = new JobHandover(operation, files, notices);
-        this.runtime = runtime;
-        this.notices = notices;
-        this.name = files.name();
+        Deployments folder = new Deployments(target.project());
+        PipelineStates states = new PipelineStates(LocalServer.states(target.project()), target.addresses(), true);
+        StateMoves moves = new StateMoves(folder, states, runtime, notices);
+        JobFiles files = new JobFiles(
+                target, folder, new ProjectJobPlanner(target, states, runtime, notices), moves, notices, consent);
+        return new JobDeployer(operation, files, new OperatorDeployer(files, moves, notices, consent), notices);
     }
 
     /** The cluster of the job that has the files already; null if there is none. */
@@ -93,12 +101,12 @@ public final class JobDeployer {
 
     /** Deploys the same files through that operator. */
     public OperatorDeployer operator() {
-        return operator;
+        return Objects.requireNonNull(operator);
     }
 
     /** Why the files cannot run in such a job on a cluster, as a clause; null if they can. */
     public @Nullable String obstacle(URI address) {
-        return files.obstacle(() -> new FlinkCluster(address).describe().hosts());
+        return files.obstacle(() -> folder.site().cluster(address).describe().hosts());
     }
 
     /**
@@ -117,15 +125,11 @@ public final class JobDeployer {
             folder.set(
                     edited,
                     Deployments.Mark.FOLLOWS,
-                    files.pipelines().digestOfFiles()); // the leader continues if this process ends
+                    files.planner().digestOfFiles()); // the leader continues if this process ends
         }
         boolean isInterrupted = false;
         try {
-            apply(
-                    address,
-                    given,
-                    () -> isAwaited.getAsBoolean()
-                            || (edited != null && folder.text(edited, Deployments.Mark.FOLLOWS) != null));
+            apply(address, given, () -> isAwaited.getAsBoolean() || (edited != null && isFollowed(edited)));
         } catch (InterruptedException e) {
             isInterrupted = true;
             throw e;
@@ -136,17 +140,20 @@ public final class JobDeployer {
         }
     }
 
+    /** The mark goes with the record, when all pipelines of a job come back for an edit. */
+    private boolean isFollowed(Deployment job) {
+        return folder.text(job, Deployments.Mark.FOLLOWS) != null
+                || folder.find(job.name()).isEmpty();
+    }
+
     String digestOfFiles() {
-        return files.pipelines().digestOfFiles();
+        return files.planner().digestOfFiles();
     }
 
     /** Deploys a marked job, if the files are still those for which the job was marked. With other files, the server decides again. */
     void follow(Deployment job, String digest, String broker) throws Exception {
-        if (files.pipelines().digestOfFiles().equals(digest)) {
-            apply(
-                    job.address(),
-                    new FlinkDeployer.Wishes(broker, null, null, false),
-                    () -> folder.text(job, Deployments.Mark.FOLLOWS) != null);
+        if (files.planner().digestOfFiles().equals(digest)) {
+            apply(job.address(), new FlinkDeployer.Wishes(broker, null, null, false), () -> isFollowed(job));
             if (digest.equals(folder.text(job, Deployments.Mark.FOLLOWS))) {
                 folder.set(job, Deployments.Mark.FOLLOWS, null);
             }
@@ -165,7 +172,7 @@ public final class JobDeployer {
         Set<String> staying = JobEdit.staying(
                 spec.pipelines(),
                 spec.scripts(),
-                files.pipelines()::tables,
+                files.planner()::tables,
                 (old, same) -> !leaving.contains(old.name()));
         String obstacle = obstacleToRecall(running, scripts, staying);
         if (obstacle != null) {
@@ -176,9 +183,10 @@ public final class JobDeployer {
                     null);
         }
         ClusterPipeline job = new ClusterPipeline(folder, running);
-        JobPlace place = JobPlace.of(running.address(), new FlinkCluster(running.address()).describe());
+        JobPlace place = JobPlace.of(
+                running.address(), folder.site().cluster(running.address()).describe());
         FlinkDeployer.Wishes wishes = files.withEarlier(new FlinkDeployer.Wishes(broker, null, null, false));
-        folder.set(running, Deployments.Mark.FOLLOWS, files.pipelines().digestOfFiles());
+        folder.set(running, Deployments.Mark.FOLLOWS, files.planner().digestOfFiles());
         Map<String, JobStart.Origin> carried = handover.fetchState(job, staying, Set.of());
         Deployment rest = shrink(job.now(), carried, scripts, some -> files.record(some, place, wishes));
         folder.save(rest.editing(
@@ -188,7 +196,7 @@ public final class JobDeployer {
                 Stream.concat(rest.local().stream(), joining.keySet().stream())
                         .distinct()
                         .toList()));
-        folder.set(rest, Deployments.Mark.FOLLOWS, files.pipelines().digestOfFiles());
+        folder.set(rest, Deployments.Mark.FOLLOWS, files.planner().digestOfFiles());
     }
 
     private @Nullable String obstacleToRecall(Deployment job, Map<String, PlannedScript> scripts, Set<String> staying) {
@@ -209,7 +217,7 @@ public final class JobDeployer {
 
     private void apply(URI address, FlinkDeployer.Wishes given, BooleanSupplier isWanted) throws Exception {
         FlinkDeployer.Wishes wishes = files.withEarlier(given);
-        FlinkCluster.Description there = new FlinkCluster(address).describe();
+        FlinkCluster.Description there = folder.site().cluster(address).describe();
         Map<String, PlannedScript> scripts = files.plan();
         check(address, there, wishes, scripts);
         files.createLog();
@@ -253,13 +261,7 @@ public final class JobDeployer {
         return running.size() == 1
                 && (files.isEdited(scripts) || !files.areAllIn(running.get(0), scripts))
                 && JobEdit.canCarry(running.get(0), JobSpec.maxParallelism(scripts.values(), wishes.parallelism()))
-                && new ClusterEditor(
-                                files,
-                                handover,
-                                runtime,
-                                notices,
-                                spec -> files.record(spec, JobPlace.of(address, there), wishes),
-                                isWanted)
+                && new ClusterEditor(files, handover, JobPlace.of(address, there), wishes, notices, isWanted)
                         .apply(running.get(0), scripts);
     }
 
@@ -317,7 +319,8 @@ public final class JobDeployer {
             return false;
         }
         JobSpec spec = folder.spec(job);
-        List<JobSpec.Pipeline> wanted = files.withWriters(spec, parallelism).pipelines();
+        List<JobSpec.Pipeline> wanted =
+                files.planner().withWriters(spec, parallelism).pipelines();
         return IntStream.range(0, wanted.size())
                 .anyMatch(index -> wanted.get(index).writers()
                         > spec.pipelines().get(index).writers());
@@ -401,12 +404,11 @@ public final class JobDeployer {
 
     private void requireApplicable(@Nullable Deployment rest, Map<String, PlannedScript> scripts) {
         files.assume(rest);
-        ChangePlan.Pipeline undecided =
-                files.pipelines().undecided(scripts.keySet()).orElse(null);
+        String undecided = files.planner().undecided(scripts.keySet());
         if (undecided != null) {
             throw new MillraceException(
                     ErrorCode.DATA,
-                    String.valueOf(undecided.message()),
+                    undecided,
                     "The job continues with the SQL before. Take it back with --to here, choose with 'millrace apply', and deploy again. Or add --begin-anew.",
                     null);
         }
@@ -431,7 +433,7 @@ public final class JobDeployer {
                 notices.accept(each.name() + " has not started on the cluster. 'millrace up' resumes it.");
                 continue;
             } else if (each.operator() != null) {
-                operator.takeBack(each, isAnew);
+                operator().takeBack(each, isAnew);
                 continue;
             } else if (isAnew) {
                 job.discard();

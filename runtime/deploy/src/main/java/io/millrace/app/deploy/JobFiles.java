@@ -2,35 +2,21 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
-import io.millrace.app.job.KafkaJobLog;
-import io.millrace.app.pipeline.EngineChoice;
-import io.millrace.app.pipeline.PipelineRuntime;
-import io.millrace.app.pipeline.PipelineStates;
-import io.millrace.app.service.MovingPipelines;
-import io.millrace.backbone.Topics;
-import io.millrace.connect.kafka.ServedOptions;
-import io.millrace.data.BrokerLogins;
+import io.millrace.app.job.StatusLog;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
-import io.millrace.engine.job.JobPipeline;
-import io.millrace.engine.job.JobPlan;
-import io.millrace.engine.job.WriterLayout;
-import io.millrace.engine.recovery.StateFolder;
 import io.millrace.flink.job.JobJar;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
-import io.millrace.server.project.Project;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,41 +37,32 @@ final class JobFiles {
     /** For an edit that the server neither applies nor prepares. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(10);
-
-    private final Project project;
-    private final PipelineRuntime runtime;
     private final Deployments folder;
-    private final StateMoves moves;
-    private final String registry;
+    private final JobPlanner planner;
+    private final LocalStates states;
     private final Consumer<String> notices;
     private final Predicate<String> consent;
     private final String name;
     private final Set<String> givenFiles;
     private List<Deployment> jobs;
-    private @Nullable MovingPipelines pipelines;
 
     /** @param consent gets a description of a harm, and says whether the user accepts it */
-    JobFiles(JobDeployer.Target target, PipelineRuntime runtime, Consumer<String> notices, Predicate<String> consent) {
-        PipelineStates states = new PipelineStates(LocalServer.states(target.project()), target.addresses(), true);
-        this.project = new Project(
-                target.project(),
-                target.variables(),
-                target.addresses().log(),
-                false,
-                EngineChoice.AUTO,
-                1,
-                states,
-                target.runFolders());
-        this.runtime = runtime;
-        this.registry = target.addresses().registry();
-        this.folder = new Deployments(target.project());
-        this.moves = new StateMoves(folder, states, runtime, notices);
+    JobFiles(
+            JobDeployer.Target target,
+            Deployments folder,
+            JobPlanner planner,
+            LocalStates states,
+            Consumer<String> notices,
+            Predicate<String> consent) {
+        this.folder = folder;
+        this.planner = planner;
+        this.states = states;
         this.notices = notices;
         this.consent = consent;
         this.givenFiles = target.files();
         this.jobs = findJobs();
         this.name = jobs.size() == 1 ? jobs.get(0).name() : freeName(target.name());
+        assume(null);
     }
 
     private List<Deployment> findJobs() {
@@ -114,8 +91,8 @@ final class JobFiles {
         return folder;
     }
 
-    StateMoves moves() {
-        return moves;
+    LocalStates states() {
+        return states;
     }
 
     /** The jobs that had one of the files when the command began. They become one. */
@@ -128,16 +105,13 @@ final class JobFiles {
         return jobs.stream().filter(job -> !job.awaitsFirstJob()).toList();
     }
 
-    MovingPipelines pipelines() {
-        if (pipelines == null) {
-            pipelines = new MovingPipelines(project, runtime, others(null));
-        }
-        return pipelines;
+    JobPlanner planner() {
+        return planner;
     }
 
     /** Plans from now on as {@code millrace up} does while this is the record of the files; null if there is none. */
     void assume(@Nullable Deployment own) {
-        pipelines = new MovingPipelines(project, runtime, others(own));
+        planner.assume(others(own));
     }
 
     private RecordedPipelines others(@Nullable Deployment own) {
@@ -151,34 +125,19 @@ final class JobFiles {
     }
 
     Set<String> files() {
-        Set<String> files = new TreeSet<>(givenFiles.isEmpty() ? pipelines().files() : givenFiles);
+        Set<String> files = new TreeSet<>(givenFiles.isEmpty() ? planner.files() : givenFiles);
         jobs.forEach(job -> files.addAll(job.files()));
         return files;
     }
 
     Map<String, PlannedScript> plan() {
-        return pipelines().plan(files());
+        return planner.plan(files());
     }
 
     /** Why the files cannot run in such a job on a cluster, as a clause; null if they can. */
     @Nullable
     String obstacle(Supplier<List<String>> hosts) {
-        for (String file : givenFiles) {
-            if (!pipelines().standsAlone(file)) {
-                return file + ".sql is not a file that 'millrace up' could run by itself";
-            }
-        }
-        Collection<PlannedScript> scripts = pipelines().plan(files()).values();
-        String broker = project.bootstrapServers();
-        String obstacle = scripts.isEmpty() ? "there is nothing to run" : JobLimits.obstacle(scripts, runtime);
-        if (obstacle != null
-                || scripts.stream().anyMatch(script -> runtime.brokers(script).contains(broker))) {
-            return obstacle;
-        }
-        return LocalServer.acknowledges(project.folder()) && !UnreachableTables.isOutOfReach(broker, hosts.get())
-                ? null
-                : "it has no table at the broker " + broker
-                        + ", where such a job would keep its status; name that of its tables with --broker, or run 'millrace up' with one that the cluster can reach";
+        return planner.obstacle(givenFiles, files(), hosts);
     }
 
     FlinkDeployer.Wishes withEarlier(FlinkDeployer.Wishes wishes) {
@@ -208,23 +167,11 @@ final class JobFiles {
                         null);
             }
         }
-        List<String> between = pipelines().between(scripts.keySet());
-        if (!between.isEmpty()) {
-            throw new MillraceException(
-                    ErrorCode.USAGE,
-                    String.join(", ", between) + " would both read tables of the job and write tables that it reads",
-                    "Deploy those files with it, or deploy the layers below and above them as separate jobs.",
-                    null);
-        }
-        List<PlannedTable> tables = scripts.values().stream()
-                .flatMap(script -> JobLimits.tablesToReach(script, runtime.traits()).stream())
-                .distinct()
-                .toList();
-        UnreachableTables.refuse(tables, project.bootstrapServers(), hosts, runtime.userClasses());
+        planner.check(scripts, hosts);
     }
 
     void createLog() throws InterruptedException {
-        try (KafkaJobLog log = new KafkaJobLog(project.bootstrapServers(), "")) {
+        try (StatusLog log = folder.site().openLog(planner.addresses().log(), "")) {
             log.create();
         }
     }
@@ -246,9 +193,8 @@ final class JobFiles {
                 ? JobEdit.staying(
                         folder.spec(job).pipelines(),
                         scripts,
-                        pipelines()::tables,
-                        (old, next) ->
-                                isSame(old.script(), next) && !pipelines().hasKnownFault(old.name(), old.script()))
+                        planner::tables,
+                        (old, next) -> isSame(old.script(), next) && !planner.hasKnownFault(old.name(), old.script()))
                 : Set.of();
     }
 
@@ -260,12 +206,12 @@ final class JobFiles {
 
     /** Whether this release of Millrace would send a job the code that it has. */
     boolean hasPresentCode(Deployment job, List<String> libraries) throws IOException {
-        Path jar = folder.jar(Deployments.jarName(name, UUID.randomUUID().toString()));
+        Path trial = folder.jar(Deployments.jarName(name, UUID.randomUUID().toString()));
         try {
-            ClusterJar.of(folder.spec(job), runtime, libraries).write(jar);
-            return JobJar.haveSameCode(jar, folder.jar(job.jar()));
+            planner.writeJar(folder.spec(job), libraries, trial);
+            return JobJar.haveSameCode(trial, folder.jar(job.jar()));
         } finally {
-            Files.deleteIfExists(jar);
+            Files.deleteIfExists(trial);
         }
     }
 
@@ -273,18 +219,16 @@ final class JobFiles {
     boolean confirmsRebuild(Map<String, PlannedScript> scripts, List<Deployment> running, boolean isEdited) {
         Set<String> deployed =
                 running.stream().flatMap(job -> job.pipelines().stream()).collect(Collectors.toSet());
-        boolean hasRun = !deployed.isEmpty()
-                || scripts.keySet().stream()
-                        .anyMatch(pipeline -> project.states().pipelines().contains(pipeline));
+        boolean hasRun = !deployed.isEmpty() || scripts.keySet().stream().anyMatch(states::hasRun);
         boolean isComplete = !isEdited && deployed.containsAll(lackingState(scripts));
-        if (LocalServer.acknowledges(project.folder()) ? hasRun : isComplete && hasRun) {
+        if (folder.hasServer() ? hasRun : isComplete && hasRun) {
             return false;
         }
         List<String> harms = new ArrayList<>();
         if (hasRun) {
-            scripts.forEach((pipeline, script) -> harms.addAll(pipelines().harmsOfRebuild(pipeline, script)));
+            scripts.forEach((pipeline, script) -> harms.addAll(planner.harmsOfRebuild(pipeline, script)));
         } else {
-            harms.addAll(filledTables(scripts.values()));
+            harms.addAll(planner.filledTables(servedTables(scripts.values())));
         }
         HandOver.confirm(
                 name,
@@ -294,34 +238,16 @@ final class JobFiles {
         return true;
     }
 
-    private List<String> filledTables(Collection<PlannedScript> scripts) {
-        List<String> harms = new ArrayList<>();
-        for (PlannedTable table : servedTables(scripts)) {
-            try (Topics topics =
-                    new Topics(ServedOptions.bootstrapServers(table.options()).orElseThrow(), BROKER_TIMEOUT)) {
-                String topic = ServedOptions.topic(table.name(), table.options());
-                if (topics.list().contains(topic) && topics.describe(topic).retainedOffsets() > 0) {
-                    harms.add(table.name() + " has rows already, and would be emptied");
-                }
-            }
-        }
-        return harms;
-    }
-
     private List<PlannedTable> servedTables(Collection<PlannedScript> scripts) {
         return scripts.stream()
-                .flatMap(script -> FlinkDeployer.servedTables(script, project.bootstrapServers()).stream())
+                .flatMap(script ->
+                        FlinkDeployer.servedTables(script, planner.addresses().log()).stream())
                 .toList();
     }
 
     private List<String> lackingState(Map<String, PlannedScript> scripts) {
-        PipelineStates states = project.states();
         return scripts.entrySet().stream()
-                .filter(each -> moves.keepsState(each.getValue())
-                        && !(states.has(each.getKey(), each.getValue())
-                                && states.folderOf(each.getKey())
-                                        .filter(StateFolder::hasSnapshot)
-                                        .isPresent()))
+                .filter(each -> states.lacksState(each.getKey(), each.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -338,13 +264,11 @@ final class JobFiles {
         Map<String, PlannedScript> all = plan();
         Map<String, PlannedScript> scripts = new LinkedHashMap<>(all);
         scripts.keySet().removeIf(pipeline -> rest != null && rest.pipelines().contains(pipeline));
-        MoveProgress progress = new MoveProgress(notices);
+        MoveProgress progress = new MoveProgress(folder.site(), notices);
         for (List<String> lacking = lackingState(scripts); !lacking.isEmpty(); lacking = lackingState(scripts)) {
             boolean isPrepared = lacking.stream()
-                    .anyMatch(each -> project.states().isNext(each, Objects.requireNonNull(scripts.get(each))));
-            if (!LocalServer.acknowledges(project.folder())
-                    || (!isPrepared && progress.hasTaken(PATIENCE))
-                    || !isWanted.getAsBoolean()) {
+                    .anyMatch(each -> states.isPreparing(each, Objects.requireNonNull(scripts.get(each))));
+            if (!folder.hasServer() || (!isPrepared && progress.hasTaken(PATIENCE)) || !isWanted.getAsBoolean()) {
                 throw new MillraceException(
                         ErrorCode.UNAVAILABLE,
                         "'millrace up' does not run the present SQL of " + String.join(", ", lacking),
@@ -356,59 +280,16 @@ final class JobFiles {
         return all;
     }
 
-    /** A candidate reads the job's own tables at its own pace. */
-    JobSpec spec(Map<String, PlannedScript> scripts, Map<String, PlannedScript> candidates) {
-        String broker = project.bootstrapServers();
-        List<JobSpec.Pipeline> all = new ArrayList<>();
-        Set<String> ownTopics = new HashSet<>();
-        scripts.forEach((pipeline, script) -> {
-            JobPipeline.Tables tables = pipelines().tables(script);
-            all.add(new JobSpec.Pipeline(pipeline, script, tables, 1));
-            ownTopics.addAll(tables.written().values());
-        });
-        List<JobSpec.Pipeline> next = new ArrayList<>();
-        candidates.forEach((pipeline, script) -> next.add(new JobSpec.Pipeline(
-                pipeline, script, pipelines().tables(script).withoutGates(ownTopics), 1)));
-        return new JobSpec(
-                name,
-                broker,
-                BrokerLogins.written(broker),
-                ZoneId.systemDefault().getId(),
-                all,
-                next);
-    }
-
-    /** Gives each pipeline as many writers as its destinations allow. */
-    JobSpec withWriters(JobSpec spec, int workers) {
-        if (workers == 1) {
-            return spec;
-        }
-        JobPlan plan = spec.compile(JobStart.fromScratch("", spec.allNames(), 1), runtime.userClasses());
-        List<JobSpec.Pipeline> all = new ArrayList<>();
-        for (JobSpec.Pipeline each : spec.pipelines()) {
-            int writers = 1;
-            try {
-                writers = WriterLayout.maxWriters(plan, all.size(), workers);
-            } catch (MillraceException e) {
-                notices.accept("Warning: a single task writes the tables of " + each.name()
-                        + ", because their constraints cannot be read from here: " + e.getMessage());
-            }
-            all.add(each.withWriters(writers));
-        }
-        return spec.with(all);
-    }
-
     /** Writes the jar, and returns the record for it. */
     Deployment record(Map<String, PlannedScript> scripts, JobPlace place, FlinkDeployer.Wishes wishes)
             throws IOException {
-        return record(spec(scripts, Map.of()), place, wishes);
+        return record(planner.spec(name, scripts), place, wishes);
     }
 
     Deployment record(JobSpec spec, JobPlace place, FlinkDeployer.Wishes wishes) throws IOException {
         String broker = spec.broker();
         String jar = Deployments.jarName(name, UUID.randomUUID().toString());
-        ClusterJar.of(withWriters(spec, place.workers(wishes)), runtime, place.libraries())
-                .write(folder.jar(jar));
+        planner.writeJar(planner.withWriters(spec, place.workers(wishes)), place.libraries(), folder.jar(jar));
         return new Deployment(
                         name,
                         place.address().toString(),
@@ -419,7 +300,12 @@ final class JobFiles {
                         wishes.savepoints(),
                         wishes.parallelism(),
                         servedTables(spec.scripts().values()),
-                        new Deployment.Origin(broker, List.of(), List.of(), List.of(), registry),
+                        new Deployment.Origin(
+                                broker,
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                planner.addresses().registry()),
                         Progress.at(Map.of()),
                         new Deployment.Engine(
                                 List.copyOf(files()), spec.pipelineNames(), null, null, true, List.of(), null))
@@ -434,32 +320,32 @@ final class JobFiles {
      */
     Deployment takeOver(Deployment next, boolean isAnew, Map<String, JobStart.Origin> carried) throws Exception {
         Steps.done("move recorded");
-        MoveProgress progress = new MoveProgress(notices);
-        while (!folder.has(next, Deployments.Mark.RELEASED) && LocalServer.acknowledges(project.folder())) {
+        MoveProgress progress = new MoveProgress(folder.site(), notices);
+        while (!folder.has(next, Deployments.Mark.RELEASED) && folder.hasServer()) {
             progress.waitFor("'millrace up' to stop the pipelines of " + name);
         }
         if (isAnew) {
             discardState(next);
             return next;
         }
-        JobStart start = moves.upload(next, carried);
+        JobStart start = states.upload(next, carried);
         Steps.done("state uploaded");
         return next.with(Objects.requireNonNull(next.engine()).with(start));
     }
 
     /** Deletes the state that the pipelines of a job have here, and the rows of their served tables. */
     void discardState(Deployment job) {
-        job.pipelines().forEach(pipelines()::forget);
+        job.pipelines().forEach(states::forget);
         ClusterPipeline.clear(job.tables());
     }
 
     /** For a job whose input has ended: Flink has deleted its checkpoints. */
     void forgetFinished(Deployment job) {
         List<String> harms = folder.spec(job).pipelines().stream()
-                .flatMap(each -> pipelines().harmsOfRebuild(each.name(), each.script()).stream())
+                .flatMap(each -> planner.harmsOfRebuild(each.name(), each.script()).stream())
                 .toList();
         HandOver.confirm(job.name(), "again, now that it has finished and its state is gone", harms, consent);
-        job.pipelines().forEach(pipelines()::forget);
+        job.pipelines().forEach(states::forget);
     }
 
     void remove(Deployment deployment) {
@@ -470,7 +356,7 @@ final class JobFiles {
 
     /** Whether a job cannot advance now, because {@code millrace up} does not run. */
     boolean lacksServer(Deployment job) {
-        return needsServer(job) && !LocalServer.acknowledges(project.folder());
+        return needsServer(job) && !folder.hasServer();
     }
 
     void noteNeedOfServer(Deployment job) {
@@ -480,12 +366,6 @@ final class JobFiles {
     }
 
     private boolean needsServer(Deployment deployment) {
-        JobSpec spec = folder.spec(deployment);
-        Set<String> own = spec.all().stream()
-                .flatMap(each -> each.tables().written().keySet().stream())
-                .collect(Collectors.toSet());
-        return spec.all().stream()
-                .anyMatch(each -> !own.containsAll(each.tables().gated())
-                        || each.script().sources().stream().anyMatch(runtime.traits()::isFed));
+        return planner.needsServer(folder.spec(deployment));
     }
 }

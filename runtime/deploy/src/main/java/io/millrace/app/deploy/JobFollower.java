@@ -126,7 +126,7 @@ final class JobFollower implements AutoCloseable {
 
     /** Returns false if another command is under way, or has stopped the job. */
     private boolean deploy(String name, String digest) throws Exception {
-        try (JobOperation operation = JobOperation.tryBegin(project.folder(), notices)) {
+        try (JobOperation operation = JobOperation.tryBegin(folder, notices)) {
             Deployment job = folder.find(name).orElse(null);
             if (operation == null || job == null || job.isStopped()) {
                 return false;
@@ -144,7 +144,7 @@ final class JobFollower implements AutoCloseable {
                 project.variables(),
                 project.runFolders(),
                 project.states().addresses());
-        return new JobDeployer(operation, target, runtime, notices, harm -> false);
+        return JobDeployer.of(operation, target, runtime, notices, harm -> false);
     }
 
     /** See {@link io.millrace.server.project.RemotePipelines#recall}. It holds the lock on the jobs until the result has run. */

@@ -1,7 +1,7 @@
 package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobStart;
-import io.millrace.app.job.KafkaJobLog;
+import io.millrace.app.job.StatusLog;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobStatus;
 import java.io.IOException;
@@ -20,7 +20,7 @@ final class JobHandover {
     private final JobOperation operation;
     private final JobFiles files;
     private final Deployments folder;
-    private final StateMoves moves;
+    private final StateReturn returns;
     private final Consumer<String> notices;
     private final String name;
 
@@ -28,12 +28,12 @@ final class JobHandover {
         this.operation = operation;
         this.files = files;
         this.folder = files.folder();
-        this.moves = files.moves();
+        this.returns = new StateReturn(folder, files.states(), notices);
         this.notices = notices;
         this.name = files.name();
     }
 
-    /** Stops a job, and leaves the state folders as {@code millrace up} is to find them. See {@link StateMoves#download}. */
+    /** Stops a job, and leaves the state folders as {@code millrace up} is to find them. See {@link StateReturn#fetch}. */
     Map<String, JobStart.Origin> fetchState(ClusterPipeline job, Set<String> staying, Set<String> replaced)
             throws IOException, InterruptedException {
         job.stop();
@@ -41,7 +41,7 @@ final class JobHandover {
             files.forgetFinished(job.now());
             return Map.of();
         }
-        return moves.download(job, staying, replaced);
+        return returns.fetch(job, staying, replaced);
     }
 
     /** Starts a recorded job unless it runs, and waits until it does. */
@@ -61,7 +61,7 @@ final class JobHandover {
     /**
      * Starts a job with the state that {@code millrace up} has, or without any.
      *
-     * @param carried see {@link StateMoves#upload}
+     * @param carried see {@link LocalStates#upload}
      */
     ClusterPipeline start(Deployment next, boolean isAnew, Map<String, JobStart.Origin> carried) throws Exception {
         operation.keepRunning(next);
@@ -93,7 +93,7 @@ final class JobHandover {
         for (Deployment old : jobs) {
             if (!old.awaitsFirstJob()) {
                 new ClusterPipeline(folder, old).discard();
-                old.pipelines().forEach(files.pipelines()::forget);
+                old.pipelines().forEach(files.states()::forget);
             }
         }
         jobs.stream().filter(old -> !old.awaitsFirstJob()).forEach(old -> ClusterPipeline.clear(old.tables()));
@@ -106,11 +106,9 @@ final class JobHandover {
         if (files.lacksServer(job.now())) {
             return;
         }
-        MoveProgress progress = new MoveProgress(notices);
-        try (KafkaJobLog log = folder.openLog(job.now())) {
-            while (Optional.ofNullable(log.retrying(log::newestStatus))
-                    .map(JobStatus::point)
-                    .isEmpty()) {
+        MoveProgress progress = new MoveProgress(folder.site(), notices);
+        try (StatusLog log = folder.statusLog(job.now())) {
+            while (Optional.ofNullable(log.followStatus()).map(JobStatus::point).isEmpty()) {
                 if (progress.hasTaken(PATIENCE)) {
                     return;
                 }
@@ -131,7 +129,7 @@ final class JobHandover {
                     job.become(job.now().stopped(null));
                 }
                 if (job.now().previous() == null) {
-                    var unused = moves.download(job, Set.of(), Set.of());
+                    var unused = returns.fetch(job, Set.of(), Set.of());
                 } else if (job.now().savepoint() != null || job.hasDelivered()) {
                     notices.accept(name + " stays deployed, because it has completed a checkpoint.");
                     return;

@@ -5,7 +5,7 @@ import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.flink.cluster.FlinkCluster;
+import io.millrace.dataflow.Steps;
 import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -43,22 +43,27 @@ public final class JobOperation implements AutoCloseable {
     /**
      * The file {@code .millrace/deploy.json}.
      *
-     * @param runs by {@link Progress#run}, the jobs that are to run afterwards, with the ids that they had at first
+     * @param runs by {@link Progress#run}, the jobs that are to run afterwards, with the ids that they had at first, or none if
+     *     the operation cancels them
      */
     record Intent(int version, Map<String, String> runs) {}
 
-    private JobOperation(Path project, Path marks, @Nullable FileChannel lock, Consumer<String> notices) {
+    private JobOperation(Deployments folder, Path marks, @Nullable FileChannel lock, Consumer<String> notices) {
         this.marks = marks;
         this.lock = lock;
-        this.folder = new Deployments(project);
+        this.folder = folder;
         this.notices = notices;
     }
 
     /** Waits until no other operation is under way, and continues the intent of one that was interrupted. */
     public static JobOperation begin(Path project, Consumer<String> notices) throws InterruptedException {
-        MoveProgress progress = new MoveProgress(notices);
+        return begin(new Deployments(project), notices);
+    }
+
+    static JobOperation begin(Deployments folder, Consumer<String> notices) throws InterruptedException {
+        MoveProgress progress = new MoveProgress(folder.site(), notices);
         while (true) {
-            JobOperation operation = tryBegin(project, notices);
+            JobOperation operation = tryBegin(folder, notices);
             if (operation != null) {
                 return operation;
             }
@@ -67,19 +72,20 @@ public final class JobOperation implements AutoCloseable {
     }
 
     /** Null if another operation is under way. */
-    static @Nullable JobOperation tryBegin(Path project, Consumer<String> notices) {
+    static @Nullable JobOperation tryBegin(Deployments folder, Consumer<String> notices) {
+        Path project = folder.project();
         try {
             UnconfirmedRestore.requireConfirmed(project);
             Path given = FolderClaim.marks(project);
             if (!Files.isWritable(Files.isDirectory(given) ? given : project)) {
-                return new JobOperation(project, given, null, notices);
+                return new JobOperation(folder, given, null, notices);
             }
             Path marks = Files.createDirectories(given).toRealPath();
             FileChannel lock = tryLock(marks);
             if (lock == null) {
                 return null;
             }
-            JobOperation operation = new JobOperation(project, marks, lock, notices);
+            JobOperation operation = new JobOperation(folder, marks, lock, notices);
             try {
                 operation.open();
                 return operation;
@@ -146,6 +152,12 @@ public final class JobOperation implements AutoCloseable {
         write();
     }
 
+    /** Call it before a job is canceled that is to run again, unless the user has stopped it. */
+    void expectCancel(Deployment job) {
+        runs.replace(job.progress().run(), "");
+        write();
+    }
+
     /** The user wants a job to stay stopped. */
     void keepStopped(Deployment job) {
         runs.remove(job.progress().run());
@@ -158,6 +170,7 @@ public final class JobOperation implements AutoCloseable {
         } catch (IOException e) {
             throw failure(marks, e);
         }
+        Steps.done("intent recorded");
     }
 
     /** No job has been submitted for these, so the state that they were to take over is still right. */
@@ -178,7 +191,7 @@ public final class JobOperation implements AutoCloseable {
                 ClusterPipeline job = new ClusterPipeline(folder, each);
                 try {
                     if (job.isInterrupted(earlierJobId)) {
-                        var unused = new FlinkCluster(each.address()).describe(); // it stays stopped if this fails
+                        var unused = job.cluster().describe(); // it stays stopped if this fails
                         job.start();
                         notices.accept(each.name() + " runs on its cluster again.");
                     }
@@ -193,6 +206,8 @@ public final class JobOperation implements AutoCloseable {
                     }
                     // Its status says what is wrong.
                 }
+            } else if (each.isOnSessionCluster()) {
+                new ClusterPipeline(folder, each).tryToEndExport();
             }
         }
     }

@@ -11,12 +11,20 @@ final class MoveProgress {
     private static final long LOOK_MILLIS = 100;
     private static final double MEGABYTE = 1e6;
 
+    private final JobSite site;
     private final Consumer<String> notices;
-    private final long startNanos = System.nanoTime();
-    private long saidNanos = startNanos;
+    private final long startNanos;
+    private long saidNanos;
     private long bytes;
 
     MoveProgress(Consumer<String> notices) {
+        this(JobSite.REAL, notices);
+    }
+
+    MoveProgress(JobSite site, Consumer<String> notices) {
+        this.site = site;
+        this.startNanos = site.nanoTime();
+        this.saidNanos = startNanos;
         this.notices = notices;
     }
 
@@ -29,16 +37,16 @@ final class MoveProgress {
     /** Pauses before the next look at something. */
     void waitFor(String what) throws InterruptedException {
         say("Waiting for " + what + ".");
-        TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        site.pause(LOOK_MILLIS);
     }
 
     boolean hasTaken(Duration time) {
-        return System.nanoTime() - startNanos > time.toNanos();
+        return site.nanoTime() - startNanos > time.toNanos();
     }
 
     private void say(String text) {
-        if (System.nanoTime() - saidNanos > INTERVAL_NANOS) {
-            saidNanos = System.nanoTime();
+        if (site.nanoTime() - saidNanos > INTERVAL_NANOS) {
+            saidNanos = site.nanoTime();
             notices.accept(text);
         }
     }

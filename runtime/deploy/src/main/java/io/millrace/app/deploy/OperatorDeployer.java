@@ -38,12 +38,14 @@ public final class OperatorDeployer {
     private static final Duration MIN_SILENCE = Duration.ofSeconds(10);
 
     private final JobFiles files;
+    private final StateMoves moves;
     private final Deployments folder;
     private final Consumer<String> notices;
     private final Predicate<String> consent;
 
-    OperatorDeployer(JobFiles files, Consumer<String> notices, Predicate<String> consent) {
+    OperatorDeployer(JobFiles files, StateMoves moves, Consumer<String> notices, Predicate<String> consent) {
         this.files = files;
+        this.moves = moves;
         this.folder = files.folder();
         this.notices = notices;
         this.consent = consent;
@@ -65,7 +67,7 @@ public final class OperatorDeployer {
                 .filter(file ->
                         files.jobs().stream().noneMatch(job -> job.files().contains(file)))
                 .filter(file -> {
-                    Set<String> pipelines = files.pipelines().plan(Set.of(file)).keySet();
+                    Set<String> pipelines = files.planner().plan(Set.of(file)).keySet();
                     return !pipelines.isEmpty() && Collections.disjoint(pipelines, active);
                 })
                 .map(KubernetesFiles::flinkSqlResource)
@@ -244,7 +246,7 @@ public final class OperatorDeployer {
                 requireDeleted(job, log);
                 files.discardState(job);
             } else if (!job.isStopped()) {
-                fetchState(job, log.retrying(log::lastStatus));
+                fetchState(job, log.readStatus());
             }
             folder.save(job.stopped(null));
             log.delete();
@@ -265,12 +267,12 @@ public final class OperatorDeployer {
                     job,
                     job.name() + " has reported no checkpoint, so it continues from the state that it has left here.");
             try (KafkaJobLog log = folder.openLog(job)) {
-                if (log.retrying(log::lastStatus) == null) { // it may have started while the user was asked
+                if (log.readStatus() == null) { // it may have started while the user was asked
                     return;
                 }
             }
         }
-        try (OperatorReturn state = new OperatorReturn(folder, files.moves(), job, notices)) {
+        try (OperatorReturn state = new OperatorReturn(folder, moves, job, notices)) {
             state.fetch();
         }
     }
@@ -288,17 +290,17 @@ public final class OperatorDeployer {
     }
 
     private void requireDeleted(Deployment job, KafkaJobLog log) throws InterruptedException {
-        if (job.isStopped() || OperatorJob.hasEnded(log.retrying(log::lastStatus))) {
+        if (job.isStopped() || OperatorJob.hasEnded(log.readStatus())) {
             return;
         }
         confirmDeleted(job, "The state of " + job.name() + " is discarded.");
         Duration checkpoints = folder.spec(job).checkpointInterval().multipliedBy(3);
         Duration silence = checkpoints.compareTo(MIN_SILENCE) > 0 ? checkpoints : MIN_SILENCE;
-        JobStatus before = log.retrying(log::newestStatus);
+        JobStatus before = log.followStatus();
         MoveProgress progress = new MoveProgress(notices);
         while (before != null && !progress.hasTaken(silence)) {
             progress.waitFor("any sign that " + OperatorJob.resource(job) + " still runs");
-            if (!before.equals(log.retrying(log::newestStatus))) {
+            if (!before.equals(log.followStatus())) {
                 throw new MillraceException(
                         ErrorCode.IN_USE,
                         OperatorJob.resource(job) + " still runs",

@@ -71,7 +71,7 @@ final class OperatorReturn implements AutoCloseable {
             }
             complete = complete();
         }
-        moves.install(complete, Set.of());
+        complete.install(Set.of());
     }
 
     private Deployment.Operator operator() {
@@ -125,7 +125,7 @@ final class OperatorReturn implements AutoCloseable {
     /** The task that writes the chunks also publishes the status, and does so before the last chunk. */
     private boolean hasRunSince(StateDownload download) throws InterruptedException {
         try (KafkaJobLog log = folder.openLog(job)) {
-            JobStatus status = log.retrying(log::lastStatus);
+            JobStatus status = log.readStatus();
             return status != null
                     && status.atMillis()
                             > offset(download, OffsetSpec.maxTimestamp()).timestamp();

@@ -1,11 +1,13 @@
 package io.millrace.app.deploy;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.app.flink.KafkaScan;
 import io.millrace.connect.kafka.SourceTopics;
 import io.millrace.connect.kafka.TopicPosition;
 import io.millrace.planner.result.PlannedTable;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +29,24 @@ record Progress(String run, @Nullable CatchUp catchUp, Map<String, TopicPosition
      *
      * @param ends by {@link KafkaScan#group} and partition; a scan is missing if its broker could not be asked
      * @param boundedTables the sources that have to end
+     * @param pipelines those that fill their tables again; null for all
      */
-    record CatchUp(Map<String, Map<String, Long>> ends, List<String> boundedTables) {}
+    record CatchUp(
+            Map<String, Map<String, Long>> ends,
+            List<String> boundedTables,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Set<String> pipelines) {
+        boolean includes(String pipeline) {
+            return pipelines == null || pipelines.contains(pipeline);
+        }
+    }
 
     /** For a job that computes its tables from the beginning. */
     static Progress fromScratch(List<KafkaScan> scans, List<String> boundedTables, List<PlannedTable> served) {
         return served.isEmpty()
                 ? at(Map.of())
-                : new Progress(newRun(), new CatchUp(ends(scans), boundedTables), Map.of());
+                : new Progress(newRun(), new CatchUp(ends(scans), boundedTables, null), Map.of());
     }
 
     /** Where the topics of some scans end now, as {@link CatchUp} has it. */
@@ -51,6 +63,11 @@ record Progress(String run, @Nullable CatchUp catchUp, Map<String, TopicPosition
 
     private static String newRun() {
         return UUID.randomUUID().toString();
+    }
+
+    /** For a job that begins by emptying and filling the tables of some pipelines, if any. */
+    Progress replacing(Set<String> pipelines) {
+        return pipelines.isEmpty() ? this : new Progress(run, new CatchUp(Map.of(), List.of(), pipelines), positions);
     }
 
     Progress with(Map<String, TopicPosition> newPositions) {

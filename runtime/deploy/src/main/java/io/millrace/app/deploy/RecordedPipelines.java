@@ -120,13 +120,16 @@ class RecordedPipelines implements RemotePipelines {
     @Override
     public Map<String, Rebuild> rebuilds() {
         Map<String, Rebuild> rebuilds = new HashMap<>();
-        deployments()
-                .filter(deployment -> deployment.progress().catchUp() != null)
-                .forEach(deployment -> {
-                    Rebuild rebuild =
-                            new Rebuild(deployment.progress().run(), !CatchUpWatch.isCatchingUp(folder, deployment));
-                    deployment.pipelines().forEach(pipeline -> rebuilds.put(pipeline, rebuild));
-                });
+        deployments().forEach(deployment -> {
+            Progress.CatchUp target = deployment.progress().catchUp();
+            if (target != null) {
+                Rebuild rebuild =
+                        new Rebuild(deployment.progress().run(), !CatchUpWatch.isCatchingUp(folder, deployment));
+                deployment.pipelines().stream()
+                        .filter(target::includes)
+                        .forEach(pipeline -> rebuilds.put(pipeline, rebuild));
+            }
+        });
         return rebuilds;
     }
 

@@ -39,7 +39,7 @@ final class RequestExecutor {
     /** Does nothing while another operation is under way. */
     void run() {
         try {
-            JobOperation operation = JobOperation.tryBegin(project.folder(), notices);
+            JobOperation operation = JobOperation.tryBegin(new Deployments(project.folder()), notices);
             if (operation != null) {
                 run(operation);
             }
@@ -88,7 +88,7 @@ final class RequestExecutor {
                     project.states().addresses());
             Consumer<String> replies = text -> tell(request, text);
             operation.reportTo(replies);
-            JobDeployer deployer = new JobDeployer(operation, target, runtime, replies, harm -> {
+            JobDeployer deployer = JobDeployer.of(operation, target, runtime, replies, harm -> {
                 if (!request.consent().covers(harm)) {
                     refused.set(harm);
                     return false;

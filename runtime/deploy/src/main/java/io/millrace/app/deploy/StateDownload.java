@@ -8,34 +8,56 @@ import io.millrace.dataflow.Steps;
 import io.millrace.engine.job.JobPipeline;
 import io.millrace.engine.job.JobPlan;
 import io.millrace.engine.job.StateExport;
+import io.millrace.engine.run.CloseSteps;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** One attempt of a job to hand its state back: reads its topic, and installs the state once all of it has come. */
-final class StateDownload implements AutoCloseable {
+final class StateDownload implements LocalStates.Download {
     private final JobSpec spec;
     private final JobStart start;
     private final JobPlan plan;
-    private final KafkaJobLog log;
-    private final String topic;
+    private final Route route;
     private final StateExport export;
+    private final PipelineStates states;
+    private final Predicate<PlannedScript> keepsState;
     private long count;
 
-    /** @param log closed with this, as is the export */
-    StateDownload(JobSpec spec, JobStart start, JobPlan plan, KafkaJobLog log, String topic, StateExport export) {
+    /** How the state comes. The log is closed with the download, and then the clean-up runs. */
+    record Route(KafkaJobLog log, String topic, @Nullable TransferFolder shared, Runnable cleanUp) {}
+
+    /** @param export closed with this */
+    StateDownload(
+            JobSpec spec,
+            JobStart start,
+            JobPlan plan,
+            Route route,
+            StateExport export,
+            PipelineStates states,
+            Predicate<PlannedScript> keepsState) {
         this.start = start;
         this.spec = spec;
         this.plan = plan;
-        this.log = log;
-        this.topic = topic;
+        this.route = route;
         this.export = export;
+        this.states = states;
+        this.keepsState = keepsState;
     }
 
-    String topic() {
-        return topic;
+    @Override
+    public String topic() {
+        return route.topic();
+    }
+
+    @Override
+    public @Nullable TransferFolder shared() {
+        return route.shared();
     }
 
     /** The number of chunks that it has read. */
@@ -43,13 +65,14 @@ final class StateDownload implements AutoCloseable {
         return count;
     }
 
-    boolean isComplete() {
+    @Override
+    public boolean isComplete() {
         return export.isComplete();
     }
 
-    /** Returns false if no chunk has come. */
-    boolean readSome(MoveProgress progress) throws IOException {
-        List<byte[]> chunks = isComplete() ? List.of() : log.readChunks(topic, count);
+    @Override
+    public boolean readSome(MoveProgress progress) throws IOException {
+        List<byte[]> chunks = isComplete() ? List.of() : route.log().readChunks(topic(), count);
         for (byte[] chunk : chunks) {
             progress.moved("Downloading the state of " + spec.name(), export.add(chunk));
         }
@@ -62,8 +85,8 @@ final class StateDownload implements AutoCloseable {
         return export.hasRun() || start.of(pipeline).carried() != null;
     }
 
-    /** How a successor takes over the state that this attempt has left on the cluster. */
-    Map<String, JobStart.Origin> origins(JobStart.Carry carry) {
+    @Override
+    public Map<String, JobStart.Origin> origins(JobStart.Carry carry) {
         Map<String, JobStart.Origin> origins = new TreeMap<>();
         for (int index = 0; index < plan.size(); index++) {
             JobPipeline pipeline = plan.pipeline(index);
@@ -80,12 +103,12 @@ final class StateDownload implements AutoCloseable {
         return origins;
     }
 
-    /** Replaces the state folders of some of the job's pipelines. It can be repeated. */
-    void install(PipelineStates states, Predicate<JobSpec.Pipeline> isWanted) {
+    @Override
+    public void install(Set<String> except) {
         for (int index = 0; index < spec.pipelines().size(); index++) {
             int own = index;
             JobSpec.Pipeline pipeline = spec.pipelines().get(index);
-            if (hasState(pipeline.name()) && isWanted.test(pipeline)) {
+            if (hasState(pipeline.name()) && !except.contains(pipeline.name()) && keepsState.test(pipeline.script())) {
                 states.install(
                         pipeline.name(),
                         pipeline.script(),
@@ -98,8 +121,6 @@ final class StateDownload implements AutoCloseable {
 
     @Override
     public void close() {
-        try (log) {
-            export.close();
-        }
+        CloseSteps.runAll(List.of(export::close, route.log()::close, route.cleanUp()));
     }
 }

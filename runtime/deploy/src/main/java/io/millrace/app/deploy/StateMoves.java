@@ -20,16 +20,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Copies the state of pipelines from their folders into a job of the native engine, and back. Both leave their origin as it is. */
-final class StateMoves {
+final class StateMoves implements LocalStates {
     private final Deployments folder;
     private final PipelineStates states;
     private final PipelineRuntime runtime;
@@ -43,17 +40,37 @@ final class StateMoves {
     }
 
     /** Whether {@code millrace up} keeps a state folder for a script. */
-    boolean keepsState(PlannedScript script) {
+    private boolean keepsState(PlannedScript script) {
         RestartPolicy policy = RestartPolicy.of(script, runtime.traits());
         return policy.resumes() || policy.writesVersionedTables();
     }
 
-    /**
-     * Writes the state of released pipelines to the broker or to shared storage, and returns how their job starts from it.
-     *
-     * @param carried the pipelines whose state is on the cluster already, and the candidates
-     */
-    JobStart upload(Deployment deployment, Map<String, JobStart.Origin> carried) throws Exception {
+    @Override
+    public boolean hasRun(String pipeline) {
+        return states.pipelines().contains(pipeline);
+    }
+
+    @Override
+    public boolean lacksState(String pipeline, PlannedScript script) {
+        return keepsState(script)
+                && !(states.has(pipeline, script)
+                        && states.folderOf(pipeline)
+                                .filter(StateFolder::hasSnapshot)
+                                .isPresent());
+    }
+
+    @Override
+    public boolean isPreparing(String pipeline, PlannedScript script) {
+        return states.isNext(pipeline, script);
+    }
+
+    @Override
+    public void forget(String pipeline) {
+        states.forget(pipeline);
+    }
+
+    @Override
+    public JobStart upload(Deployment deployment, Map<String, JobStart.Origin> carried) throws Exception {
         JobSpec spec = folder.spec(deployment);
         String run = deployment.progress().run();
         int workers = spec.maxParallelism(deployment.parallelism());
@@ -172,95 +189,32 @@ final class StateMoves {
                 null);
     }
 
-    /**
-     * Replaces the state folders of a stopped job's pipelines with its state. It can be repeated, and the job can still be started.
-     *
-     * @param staying the pipelines whose state is left on the cluster instead
-     * @param replaced those whose state is given up, except for their journals
-     * @return how a successor takes them over. If the job has not run, it lacks those whose state is still here
-     */
-    Map<String, JobStart.Origin> download(ClusterPipeline job, Set<String> staying, Set<String> replaced)
-            throws IOException, InterruptedException {
-        Deployment stopped = job.now();
-        if (stopped.start().importCount() == 0
-                && stopped.start().carriedPipelines().isEmpty()) {
-            stopped.pipelines().forEach(states::forget); // from before a reset of the job
-        }
-        if (stopped.savepoint() == null) {
-            requireNothingDelivered(job);
-            if (stopped.start().carriedPipelines().isEmpty()) {
-                return Map.of();
-            }
-        }
-        JobStart.Carry carry = staying.isEmpty() ? null : new JobStart.Carry(job.carryFolder(), staying, replaced);
+    @Override
+    public Download beginDownload(Deployment stopped, boolean returnsAny) throws IOException, InterruptedException {
         String attempt = UUID.randomUUID().toString().substring(0, 8);
-        boolean returnsAny =
-                stopped.pipelines().stream().anyMatch(each -> !staying.contains(each) && !replaced.contains(each));
-        TransferFolder attempts = returnsAny ? TransferFolder.forReturn(stopped) : null;
-        TransferFolder shared = attempts == null ? null : attempts.child(attempt);
-        try (StateDownload download = openDownload(stopped, attempt, "", shared)) {
-            job.export(download.topic(), carry, shared);
-            job.awaitRunning();
-            read(job, download);
-            install(download, Stream.concat(staying.stream(), replaced.stream()).collect(Collectors.toSet()));
-            job.cancelExport();
-            return carry == null ? Map.of() : download.origins(carry);
-        } finally {
-            if (attempts != null && !attempts.delete()) {
-                notices.accept("Warning: " + attempts + " is no longer needed, but this user cannot delete it.");
-            }
-        }
+        return openDownload(stopped, attempt, "", returnsAny ? TransferFolder.forReturn(stopped) : null);
     }
 
     /**
      * Creates the topic for an attempt to hand the state back, unless it exists.
      *
      * @param spoolSuffix keeps the files of downloads apart that are open at the same time
-     * @param shared where the job is told to write the state; null if it is to use the topic
+     * @param attempts has a folder for each attempt, and is deleted with this one; null if the job is to use the topic
      */
-    StateDownload openDownload(Deployment job, String attempt, String spoolSuffix, @Nullable TransferFolder shared)
+    StateDownload openDownload(Deployment job, String attempt, String spoolSuffix, @Nullable TransferFolder attempts)
             throws IOException, InterruptedException {
         JobSpec spec = folder.spec(job);
         JobPlan plan = spec.compile(job.start(), runtime.userClasses());
         KafkaJobLog log = folder.openLog(job);
         String topic = log.createExport(attempt); // this leaves no connection open
         Path spool = states.root().resolveSibling("returning-" + job.name() + spoolSuffix);
-        return new StateDownload(spec, job.start(), plan, log, topic, new StateExport(plan, spool, shared));
-    }
-
-    void install(StateDownload complete, Set<String> staying) {
-        complete.install(states, pipeline -> !staying.contains(pipeline.name()) && keepsState(pipeline.script()));
-    }
-
-    /** A job without a checkpoint has delivered nothing, so what is here is still right. */
-    private static void requireNothingDelivered(ClusterPipeline job) {
-        if (job.hasDelivered()) {
-            throw new MillraceException(
-                    ErrorCode.DATA,
-                    "The cluster has no checkpoint of " + job.now().name() + " any more",
-                    "Its state is lost. Add --begin-anew to compute its tables from the input that is left.",
-                    null);
-        }
-    }
-
-    private void read(ClusterPipeline job, StateDownload download) throws IOException, InterruptedException {
-        MoveProgress progress = new MoveProgress(notices);
-        String name = job.now().name();
-        boolean hasEnded = false;
-        while (!download.isComplete() || !hasEnded) {
-            if (!download.readSome(progress)) {
-                String state = job.stateOfJob();
-                hasEnded = "FINISHED".equals(state);
-                if (state == null || state.equals("FAILED") || state.equals("CANCELED")) {
-                    job.requireNoFailure();
-                    throw new MillraceException(
-                            ErrorCode.UNAVAILABLE,
-                            "The job that returns the state of " + name + " has been canceled",
-                            "Try again.",
-                            null);
-                }
-                progress.waitFor("the cluster to return the state of " + name);
+        TransferFolder shared = attempts == null ? null : attempts.child(attempt);
+        StateDownload.Route route = new StateDownload.Route(log, topic, shared, () -> {
+            if (attempts != null && !attempts.delete()) {
+                notices.accept("Warning: " + attempts + " is no longer needed, but this user cannot delete it.");
             }
-        }
+        });
+        return new StateDownload(
+                spec, job.start(), plan, route, new StateExport(plan, spool, shared), states, this::keepsState);
     }
 }

@@ -4,13 +4,14 @@ import io.millrace.app.job.KafkaJobLog;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.ChunkFiles;
+import io.millrace.engine.job.StateChunk;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the chunks of the state that a job is to start from. The first ones go to its topic, and the rest to shared storage if there is any. */
-final class StateUpload implements Consumer<byte[]> {
+final class StateUpload implements Consumer<StateChunk> {
     /** Less state is through the broker sooner than the cluster has confirmed a folder. */
     static final long TOPIC_BYTES = 4L << 20;
 
@@ -38,8 +39,8 @@ final class StateUpload implements Consumer<byte[]> {
     }
 
     @Override
-    public void accept(byte[] chunk) {
-        bytes += chunk.length;
+    public void accept(StateChunk chunk) {
+        bytes += chunk.bytes().length;
         if (bytes > TOPIC_BYTES && !hasProbed) {
             hasProbed = true;
             folder = folders.get();
@@ -59,12 +60,12 @@ final class StateUpload implements Consumer<byte[]> {
         } catch (IOException e) {
             throw cannotWrite(e);
         }
-        progress.moved("Uploading the state of " + job, chunk.length);
+        progress.moved("Uploading the state of " + job, chunk.bytes().length);
     }
 
-    private void send(byte[] chunk) {
+    private void send(StateChunk chunk) {
         try {
-            log.writeChunk(topic, chunk);
+            log.writeChunk(topic, chunk.encode());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MillraceException(ErrorCode.UNAVAILABLE, "The upload was interrupted", null, e);

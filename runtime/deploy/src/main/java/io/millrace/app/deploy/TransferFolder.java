@@ -6,6 +6,7 @@ import io.millrace.connect.file.FileLocation;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.CarriedState;
 import io.millrace.flink.cluster.FlinkCluster;
+import io.millrace.flink.cluster.SessionCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -29,14 +30,15 @@ record TransferFolder(String location) implements CarriedState.Folder {
         }
         TransferFolder created = null;
         try {
-            String location = importLocation(job);
+            FlinkCluster cluster = new FlinkCluster(job.address());
+            String location = importLocation(job, cluster);
             Path here = FileLocation.of(location);
             if (FileLocation.isHere(here) && !Files.isDirectory(here.resolveSibling(""))) {
                 return null;
             }
             created = new TransferFolder(location);
             created.create(JobMain.PROBE_FILE).close();
-            new FlinkCluster(job.address()).plan(jar, created.location);
+            cluster.plan(jar, created.location);
             return created;
         } catch (IOException | RuntimeException e) {
             LOG.debug("The folder for the savepoints of {} is not shared.", job.name(), e);
@@ -63,12 +65,14 @@ record TransferFolder(String location) implements CarriedState.Folder {
     }
 
     /** For a job that has ended. One that has delivered a checkpoint has done this itself. */
-    static void deleteImport(Deployment job) {
+    static void deleteImport(Deployment job, SessionCluster cluster) {
         try {
             // The record of an interrupted upload does not name the folder yet.
             String location = !job.isOnSessionCluster()
                     ? null
-                    : job.awaitsFirstJob() ? importLocation(job) : job.start().imports();
+                    : job.awaitsFirstJob()
+                            ? importLocation(job, cluster)
+                            : job.start().imports();
             if (location != null) {
                 var unused = new TransferFolder(location).delete();
             }
@@ -77,8 +81,8 @@ record TransferFolder(String location) implements CarriedState.Folder {
         }
     }
 
-    private static String importLocation(Deployment job) {
-        return ClusterPipeline.savepointFolder(job, new FlinkCluster(job.address())) + "/millrace-import-"
+    private static String importLocation(Deployment job, SessionCluster cluster) {
+        return ClusterPipeline.savepointFolder(job, cluster) + "/millrace-import-"
                 + job.progress().run();
     }
 

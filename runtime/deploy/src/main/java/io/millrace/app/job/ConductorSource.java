@@ -45,7 +45,8 @@ final class ConductorSource implements Source<Frame, ConductorSource.Split, Cond
 
     @Override
     public SourceReader<Frame, Split> createReader(SourceReaderContext context) throws IOException {
-        return new Reader(submission.plan(), submission.openLog(), submission.exportTopic() != null);
+        return new Reader(
+                submission.plan(), submission.openLog(), submission.exportTopic() != null, submission.awaitsCancel());
     }
 
     @Override
@@ -72,11 +73,13 @@ final class ConductorSource implements Source<Frame, ConductorSource.Split, Cond
         private final JobPlan plan;
         private final JobLog log;
         private final boolean exports;
+        private final boolean awaitsCancel;
         private Conductor.State restored;
         private @Nullable Conductor conductor;
         private volatile CompletableFuture<Void> available = CompletableFuture.completedFuture(null);
 
-        Reader(JobPlan plan, JobLog log, boolean exports) {
+        Reader(JobPlan plan, JobLog log, boolean exports, boolean awaitsCancel) {
+            this.awaitsCancel = awaitsCancel;
             this.plan = plan;
             this.log = log;
             this.exports = exports;
@@ -100,7 +103,7 @@ final class ConductorSource implements Source<Frame, ConductorSource.Split, Cond
             available = next;
             long nanos = Objects.requireNonNull(conductor).poll(frame -> out.collect(new Frame(frame)));
             if (nanos == Conductor.ENDED) {
-                return InputStatus.END_OF_INPUT;
+                return awaitsCancel ? InputStatus.NOTHING_AVAILABLE : InputStatus.END_OF_INPUT;
             } else if (nanos == 0) {
                 next.complete(null);
                 return InputStatus.MORE_AVAILABLE;

@@ -53,7 +53,8 @@ public final class JobMain {
                         .orElseThrow(() -> new IllegalArgumentException("Submit this jar with 'millrace deploy'.")),
                 option(cluster, JobStart.EXPORT_OPTION).orElse(null),
                 option(cluster, JobStart.CARRY_OPTION).orElse(null),
-                option(cluster, JobStart.RETURN_OPTION).orElse(null));
+                option(cluster, JobStart.RETURN_OPTION).orElse(null),
+                option(cluster, JobStart.AWAIT_CANCEL_OPTION).isPresent());
         flink.configure(settings(submission, cluster));
         int lanes = submission.plan().lanes().total();
         flink.setMaxParallelism(lanes)

@@ -8,9 +8,12 @@ import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.connect.kafka.TokenAddresses;
 import io.millrace.data.BrokerLogins;
 import io.millrace.data.Secrets;
+import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.Lineage;
+import io.millrace.engine.graph.Graph;
 import io.millrace.engine.job.JobPipeline;
 import io.millrace.engine.job.JobPlan;
+import io.millrace.engine.job.Migration;
 import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +26,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.CheckpointingOptions;
@@ -40,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeZone that of the machine that has deployed it, for scripts that set none
  * @param pipelines each after those whose tables it reads
  * @param candidates the same for new versions that catch up; see {@link JobPipeline#isCandidate}. In the job, they follow the others
+ * @param formers by name within the job, the other version whose state a pipeline begins with
  */
 public record JobSpec(
         String name,
@@ -47,7 +54,8 @@ public record JobSpec(
         Map<String, String> login,
         String timeZone,
         List<Pipeline> pipelines,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Pipeline> candidates) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Pipeline> candidates,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, PlannedScript> formers) {
     /** Its name in the jar. */
     public static final String FILE = "millrace/job.json";
 
@@ -64,6 +72,7 @@ public record JobSpec(
 
     public JobSpec {
         candidates = candidates == null ? List.of() : candidates;
+        formers = formers == null ? Map.of() : formers;
     }
 
     /** The name within a job of a pipeline's candidate. */
@@ -98,37 +107,61 @@ public record JobSpec(
         return compile(start, userClasses, false);
     }
 
+    /** For questions about its graphs. */
+    public JobPlan compileWithoutState(ClassLoader userClasses) {
+        return compile(JobStart.fromScratch("", allNames(), 1), userClasses);
+    }
+
     JobPlan compile(JobStart start, ClassLoader userClasses, boolean isOnCluster) {
         ConnectorRegistry registry = ScriptGraphs.connectors(userClasses);
         Map<String, String> defaults = Map.of(TableConfigOptions.LOCAL_TIME_ZONE.key(), timeZone);
+        Function<PlannedScript, Function<Connectors, Graph>> compilers = script -> {
+            Map<String, String> placeholders = isOnCluster ? FeedPasswords.placeholders(script, registry) : Map.of();
+            return connectors -> Secrets.withPlaceholders(
+                    placeholders, () -> ScriptGraphs.link(script, defaults, connectors, userClasses));
+        };
         List<JobPipeline> all = new ArrayList<>();
         for (Pipeline each : all()) {
             boolean isCandidate = all.size() >= pipelines.size();
             String nameInJob = isCandidate ? candidateName(each.name()) : each.name();
             JobStart.Origin origin = start.of(nameInJob);
-            Map<String, String> placeholders =
-                    isOnCluster ? FeedPasswords.placeholders(each.script(), registry) : Map.of();
+            Migration migration = origin.migration();
             all.add(new JobPipeline(
                     new Lineage(nameInJob, origin.lineage()),
-                    connectors -> Secrets.withPlaceholders(
-                            placeholders, () -> ScriptGraphs.link(each.script(), defaults, connectors, userClasses)),
+                    compilers.apply(each.script()),
                     origin.position(),
                     origin.skips(),
                     origin.carried() == null ? all.size() : origin.carried().laneOffset(),
                     each.tables(),
                     () -> ScriptGraphs.deadLetters(broker, each.name(), each.script()),
                     isCandidate,
-                    Math.min(each.writers(), start.maxParallelism())));
+                    Math.min(each.writers(), start.maxParallelism()),
+                    migration == null
+                            ? null
+                            : new JobPipeline.Former(
+                                    compilers.apply(Objects.requireNonNull(formers.get(nameInJob))),
+                                    migration.fill())));
         }
         return new JobPlan(all, registry, userClasses);
     }
 
     public JobSpec with(List<Pipeline> others) {
-        return new JobSpec(name, broker, login, timeZone, others, candidates);
+        return new JobSpec(name, broker, login, timeZone, others, candidates, formers);
+    }
+
+    public JobSpec with(List<Pipeline> otherCandidates, Map<String, PlannedScript> otherFormers) {
+        return new JobSpec(name, broker, login, timeZone, pipelines, otherCandidates, otherFormers);
     }
 
     public List<String> pipelineNames() {
         return pipelines.stream().map(Pipeline::name).toList();
+    }
+
+    /** Of the served tables that its pipelines write. */
+    public Set<String> writtenTopics() {
+        return pipelines.stream()
+                .flatMap(each -> each.tables().written().values().stream())
+                .collect(Collectors.toSet());
     }
 
     /** With the candidates. */

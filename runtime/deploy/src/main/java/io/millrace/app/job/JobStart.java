@@ -6,6 +6,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.CarriedInput;
+import io.millrace.engine.job.Migration;
 import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.run.DataflowPosition;
 import java.io.IOException;
@@ -44,6 +45,9 @@ public record JobStart(
 
     /** With {@link #EXPORT_OPTION}, a shared folder for the state that goes back. The topic then gets only the names of its files. */
     public static final String RETURN_OPTION = "millrace.job.return";
+
+    /** With {@link #EXPORT_OPTION}, any value: the job stays until it is canceled. */
+    public static final String AWAIT_CANCEL_OPTION = "millrace.job.await-cancel";
 
     public JobStart(String run, long importCount, Map<String, Origin> pipelines) {
         this(run, importCount, pipelines, null);
@@ -97,6 +101,18 @@ public record JobStart(
             Carried from = Objects.requireNonNull(carried);
             return new Origin(
                     lineage, position, skips, new Carried(from.folder(), from.index(), from.laneOffset(), changes));
+        }
+
+        /** For another version, which begins with a copy of this state. */
+        public Origin fork(CarriedInput.Changes changes) {
+            return new Origin(UUID.randomUUID().toString(), position, skips, carried).with(changes);
+        }
+
+        /** Null unless the state is that of another version. */
+        public @Nullable Migration migration() {
+            return carried == null || carried.changes() == null
+                    ? null
+                    : carried.changes().migration();
         }
 
         /** Whether the job begins by giving the pipeline's tables the rows of a new version. */

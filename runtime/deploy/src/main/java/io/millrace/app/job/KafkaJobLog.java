@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * {@link InputCut} under {@code cut RUN}, as JSON. State moves through topics of one partition, a chunk in each record. Connects when it
  * is first used; used by one thread at a time.
  */
-public final class KafkaJobLog implements JobLog {
+public final class KafkaJobLog implements JobLog, StatusLog {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int MAX_ATTEMPTS = 10;
@@ -113,7 +113,7 @@ public final class KafkaJobLog implements JobLog {
         }
     }
 
-    /** Creates {@value InternalTopics#JOBS} if it is missing. */
+    @Override
     public void create() throws InterruptedException {
         create(CompactedTopic.newMarkerTopic(InternalTopics.JOBS));
     }
@@ -150,7 +150,7 @@ public final class KafkaJobLog implements JobLog {
         return topic;
     }
 
-    /** To be called once the job has delivered a checkpoint. */
+    @Override
     public void deleteImport() throws InterruptedException {
         deleteTopics(importTopic()::equals);
     }
@@ -162,7 +162,7 @@ public final class KafkaJobLog implements JobLog {
         }
     }
 
-    /** Deletes all of this run, which has ended for good. */
+    @Override
     public void delete() throws InterruptedException {
         deleteTopics(name -> name.startsWith(importTopic()));
         send(InternalTopics.JOBS, statusKey, null);
@@ -209,8 +209,19 @@ public final class KafkaJobLog implements JobLog {
         return status.get();
     }
 
-    /** For a move, which must outlast a busy broker: repeats a read of the status that has timed out. */
-    public @Nullable JobStatus retrying(Supplier<@Nullable JobStatus> read) {
+    @Override
+    public @Nullable JobStatus readStatus() {
+        return retrying(this::lastStatus);
+    }
+
+    @Override
+    public @Nullable JobStatus followStatus() {
+        return retrying(this::newestStatus);
+    }
+
+    /** Repeats a read of the status that has timed out. */
+    @Nullable
+    JobStatus retrying(Supplier<@Nullable JobStatus> read) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return read.get();

@@ -27,12 +27,15 @@ import org.jspecify.annotations.Nullable;
  * @param exportTopic null unless the job only hands its state back
  * @param carry a {@link JobStart.Carry} as JSON; null unless it exports state for a successor
  * @param returns see {@link JobStart#RETURN_OPTION}
+ * @param awaitsCancel see {@link JobStart#AWAIT_CANCEL_OPTION}
  */
 record Submission(
         String start,
         @Nullable String exportTopic,
         @Nullable String carry,
-        @Nullable String returns) implements Serializable {
+        @Nullable String returns,
+        boolean awaitsCancel)
+        implements Serializable {
     /** By start. A job has a class loader of its own, so this has what its tasks in one process share. */
     private static final Map<String, Loaded> LOADED = new HashMap<>();
 

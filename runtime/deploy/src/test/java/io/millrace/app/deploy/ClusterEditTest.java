@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.deploy.ClusterEdit.Way;
 import io.millrace.engine.job.JobPipeline;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -21,13 +23,13 @@ class ClusterEditTest {
             List<String> names = List.of(line.split(" ", -1));
             String own = names.get(0);
             Map<String, String> read = names.stream().skip(1).collect(Collectors.toMap(name -> name, name -> name));
-            views.put(own, new JobPipeline.Tables(read, Map.of(own, own), Set.of(), Set.of(), Set.of()));
+            views.put(own, new JobPipeline.Tables(read, Map.of(own, own), Set.of(), Set.of(), Set.of(), Set.of()));
         }
         return views;
     }
 
     private static ClusterEdit edit(Map<String, JobPipeline.Tables> wanted, Map<String, Way> ways) {
-        return ClusterEdit.of(LAYERS, wanted, name -> ways.getOrDefault(name, Way.UNCHANGED));
+        return ClusterEdit.of(LAYERS, wanted, (name, input) -> ways.getOrDefault(name, Way.UNCHANGED));
     }
 
     @Test
@@ -59,6 +61,22 @@ class ClusterEditTest {
         assertThat(edit(views("a", "b a", "c b", "d", "e c"), Map.of("e", Way.REBUILD))
                         .rebuilt())
                 .containsExactly("e");
+    }
+
+    @Test
+    void theReadersOfAReplacedTableAreRebuiltWithItOrHoldItBack() {
+        Map<String, ClusterEdit.Input> inputs = new HashMap<>();
+        Function<Way, ClusterEdit> withReader = ofReader -> ClusterEdit.of(LAYERS, LAYERS, (name, input) -> {
+            inputs.put(name, input);
+            return Map.of("a", Way.REPLACE, "b", ofReader).getOrDefault(name, Way.UNCHANGED);
+        });
+
+        assertThat(withReader.apply(Way.IN_SERVER).isEmpty()).isTrue();
+        assertThat(withReader.apply(Way.REBUILD).rebuilt()).containsExactly("a", "b");
+        assertThat(inputs)
+                .containsEntry("b", ClusterEdit.Input.REPLACED)
+                .containsEntry("c", ClusterEdit.Input.REBUILT)
+                .containsEntry("d", ClusterEdit.Input.KEPT);
     }
 
     @Test

@@ -6,9 +6,11 @@ import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.base.Json;
 import io.millrace.dataflow.LogEnds;
+import io.millrace.engine.change.NodeMatch;
 import io.millrace.engine.job.CarriedInput;
 import io.millrace.engine.job.InputCut;
 import io.millrace.engine.job.JobStatus;
+import io.millrace.engine.job.Migration;
 import io.millrace.engine.recovery.Frontier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -81,6 +83,30 @@ class JobRecordsTest {
     }
 
     @Test
+    void readsAJobThatBeginsWithTheStateOfAnotherVersion() throws IOException {
+        CarriedInput.Changes changes = Json.mapper().readValue("""
+                {"wasCandidate": false, "newLinks": [], "backlogs": {}, "replacesTable": true, "migration": {"linkedSources": [0],
+                 "matches": [{"from": 0, "to": 1, "isExact": true, "calls": [], "hasSameCalls": true, "hasSameTypes": true}],
+                 "fill": {"chunksPerShard": 2, "emitting": ["a"], "idle": ["b"]}}}""", CarriedInput.Changes.class);
+        JobSpec spec = JobSpec.parse("""
+                {"name": "books", "broker": "b:1", "login": {}, "timeZone": "UTC", "pipelines": [{"name": "debits", "script": SCRIPT,
+                 "tables": {"read": {}, "written": {}, "folded": [], "gated": [], "maintained": ["debits"]}}], "formers": {"debits": SCRIPT}}""".replace("SCRIPT", """
+                {"planJson": "{}", "configuration": {}, "tables": [], "inserts": [], "jars": [], "functions": {}, "files": [], "sql": ""}"""));
+        Progress.CatchUp catchUp = Json.mapper().readValue("""
+                {"ends": {}, "boundedTables": [], "pipelines": ["debits"]}""", Progress.CatchUp.class);
+
+        Migration migration = new Migration(
+                List.of(new NodeMatch(0, 1, true, List.of(), true, true)),
+                Set.of(0),
+                new Migration.Fill(2, Set.of("a"), Set.of("b")));
+        assertThat(changes).isEqualTo(new CarriedInput.Changes(false, null, Set.of(), Map.of(), true, migration));
+        assertThat(spec.formers()).containsOnlyKeys("debits");
+        assertThat(spec.pipelines().get(0).tables().maintained()).containsExactly("debits");
+        assertThat(List.of(catchUp.includes("debits"), catchUp.includes("credits")))
+                .containsExactly(true, false);
+    }
+
+    @Test
     void readsAJobThatTakesOverFromACandidate() throws IOException {
         JobStart start = Json.mapper().readValue("""
                 {"run": "r", "importCount": 0, "pipelines": {"debits": {"lineage": "l", "position": {"epoch": 1, "clockMillis": 5, "randomKey": "00"},
@@ -94,7 +120,7 @@ class JobRecordsTest {
         assertThat(start.of("debits").carried())
                 .extracting(JobStart.Carried::changes)
                 .isEqualTo(new CarriedInput.Changes(
-                        true, 0, Set.of(1), Map.of(4, new Frontier(Map.of("t-0", 7L), Map.of(), ""))));
+                        true, 0, Set.of(1), Map.of(4, new Frontier(Map.of("t-0", 7L), Map.of(), "")), false, null));
         assertThat(spec.allNames()).containsExactly("debits@next");
         assertThat(spec.candidates().get(0).tables().keyed()).containsExactly("out");
     }

@@ -113,10 +113,8 @@ final class ClusterClient {
         StringBuilder text = new StringBuilder();
         body.path("errors").forEach(error -> text.append(error.asText()).append('\n'));
         String message = text.isEmpty() ? "it answers " + status : ClusterFailure.reason(text.toString());
-        return new MillraceException(
+        return new SessionCluster.Refusal(
                 status == 404 ? ErrorCode.NOT_FOUND : ErrorCode.UNAVAILABLE,
-                "The Flink cluster at " + address + " refuses: " + message,
-                null,
-                null);
+                "The Flink cluster at " + address + " refuses: " + message);
     }
 }

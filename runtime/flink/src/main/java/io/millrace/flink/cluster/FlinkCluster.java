@@ -16,8 +16,8 @@ import java.util.OptionalLong;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A Flink cluster that runs jobs for us: uploads, starts, watches and stops them. */
-public final class FlinkCluster {
+/** A cluster behind Flink's REST API. */
+public final class FlinkCluster implements SessionCluster {
     private static final long POLL_MILLIS = 200;
     private static final Duration SAVEPOINT_LIMIT = Duration.ofMinutes(10);
 
@@ -66,10 +66,12 @@ public final class FlinkCluster {
     /** Something that went wrong in a job. */
     public record JobException(Instant at, String text) {}
 
+    @Override
     public URI address() {
         return client.address();
     }
 
+    @Override
     public Description describe() {
         JsonNode config = client.get("/config");
         if (!config.has("flink-version")) {
@@ -112,7 +114,7 @@ public final class FlinkCluster {
                 .toList();
     }
 
-    /** Uploads a jar and starts it. The cluster keeps what the job needs of it, and not the jar. */
+    @Override
     public void start(Path jar, Start start) throws FileNotFoundException {
         String id = upload(jar);
         try {
@@ -153,20 +155,30 @@ public final class FlinkCluster {
         }
     }
 
-    /**
-     * Stops a job with a savepoint, from which it can go on.
-     *
-     * @param folder where to write it; null: where the cluster keeps them
-     * @return the place of the savepoint
-     */
+    @Override
     public String stop(String jobId, @Nullable String folder) {
         Map<String, Object> body = new HashMap<>();
         body.put("drain", false);
         if (folder != null) {
             body.put("targetDirectory", folder);
         }
-        String trigger =
-                client.post("/jobs/" + jobId + "/stop", body).path("request-id").asText();
+        return awaitSavepoint(jobId, client.post("/jobs/" + jobId + "/stop", body));
+    }
+
+    @Override
+    public String cancelWithSavepoint(String jobId, @Nullable String folder) {
+        Map<String, Object> body = new HashMap<>();
+        body.put("cancel-job", true);
+        if (folder != null) {
+            body.put("target-directory", folder);
+        }
+        String savepoint = awaitSavepoint(jobId, client.post("/jobs/" + jobId + "/savepoints", body));
+        awaitEnd(jobId);
+        return savepoint;
+    }
+
+    private String awaitSavepoint(String jobId, JsonNode request) {
+        String trigger = request.path("request-id").asText();
         long deadline = System.nanoTime() + SAVEPOINT_LIMIT.toNanos();
         while (true) {
             JsonNode answer = client.get("/jobs/" + jobId + "/savepoints/" + trigger);
@@ -194,15 +206,23 @@ public final class FlinkCluster {
         }
     }
 
-    /** Ends a job and leaves its state behind; waits until it has ended. */
+    @Override
     public void cancel(String jobId) {
         client.patch("/jobs/" + jobId + "?mode=cancel");
-        while (!JobView.isOver(state(jobId))) {
+        awaitEnd(jobId);
+    }
+
+    private void awaitEnd(String jobId) {
+        while (!JobView.isOver(uncachedState(jobId))) {
             pause();
         }
     }
 
-    /** Whether a job has failed since its last checkpoint. One that fails on an event does so again after each restart. */
+    private String uncachedState(String jobId) {
+        return client.get("/jobs/" + jobId + "/status").path("status").asText();
+    }
+
+    @Override
     public boolean isFailing(String jobId) {
         long checkpointMillis = client.get("/jobs/" + jobId + "/checkpoints")
                 .at("/latest/completed/latest_ack_timestamp")
@@ -210,7 +230,7 @@ public final class FlinkCluster {
         return exceptions(jobId).stream().anyMatch(failure -> failure.at().toEpochMilli() > checkpointMillis);
     }
 
-    /** Whether canceling a job leaves its newest checkpoint in place, or it has none to lose. */
+    @Override
     public boolean retainsCheckpoint(String jobId) {
         JsonNode retention =
                 client.get("/jobs/" + jobId + "/checkpoints/config").path("externalization");
@@ -221,7 +241,7 @@ public final class FlinkCluster {
                         && !retention.path("delete_on_cancellation").asBoolean(true));
     }
 
-    /** Ends a job without a savepoint, and returns its last checkpoint; null if it has completed none. */
+    @Override
     public @Nullable String stopAtCheckpoint(String jobId) {
         if (!JobView.isOver(state(jobId))) {
             cancel(jobId);
@@ -243,34 +263,34 @@ public final class FlinkCluster {
         }
     }
 
-    /** Flink's word for where a job stands, such as {@code RUNNING}. */
+    @Override
     public String state(String jobId) {
         return client.get("/jobs/" + jobId).path("state").asText();
     }
 
-    /** Whether a job that the cluster knows has ended without a failure. Unlike {@link #state}, this is not cached. */
+    @Override
     public boolean hasFinished(String jobId) {
-        return client.get("/jobs/" + jobId + "/status").path("status").asText().equals("FINISHED");
+        return uncachedState(jobId).equals("FINISHED");
     }
 
-    /** A job with its numbers. */
+    @Override
     public JobView job(String jobId) {
         return new JobReader(client, jobId).read();
     }
 
-    /** Whether some task of a job has its slot, and is loading its state. */
+    @Override
     public boolean isRestoring(String jobId) {
         return client.get("/jobs/" + jobId).path("vertices").findValues("INITIALIZING").stream()
                 .anyMatch(tasks -> tasks.asInt() > 0);
     }
 
-    /** The newest checkpoint that is still there, from which a job can go on that has failed; null if there is none. */
+    @Override
     public @Nullable String newestCheckpoint(String jobId) {
         JsonNode latest = client.get("/jobs/" + jobId + "/checkpoints").path("latest");
         return latest.path("completed").path("external_path").asText(null);
     }
 
-    /** The last savepoint of a job that has ended; null if it has none. */
+    @Override
     public @Nullable String lastSavepoint(String jobId) {
         pause(STATISTICS_CACHE.toMillis());
         return client.get("/jobs/" + jobId + "/checkpoints")
@@ -278,13 +298,13 @@ public final class FlinkCluster {
                 .asText(null);
     }
 
-    /** The folder in which jobs write their checkpoints unless they name another; null if none is set. */
+    @Override
     public @Nullable String checkpointFolder() {
         Map<String, String> options = options();
         return options.getOrDefault("execution.checkpointing.dir", options.get("state.checkpoints.dir"));
     }
 
-    /** The number that a job's last savepoint has among its checkpoints; empty if the cluster does not say. */
+    @Override
     public OptionalLong savepointNumber(String jobId, String location) {
         long deadline = System.nanoTime() + STATISTICS_LIMIT.toNanos();
         do {
@@ -301,7 +321,7 @@ public final class FlinkCluster {
         return OptionalLong.empty();
     }
 
-    /** What has gone wrong in a job, oldest first. */
+    @Override
     public List<JobException> exceptions(String jobId) {
         List<JobException> found = new ArrayList<>();
         JsonNode history =

@@ -4,7 +4,9 @@ import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PlanFaults;
 import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.TableTraits;
+import io.millrace.data.MillraceException;
 import io.millrace.engine.align.Timeline;
+import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.delivery.Destination;
 import io.millrace.engine.job.JobPipeline;
 import io.millrace.planner.catalog.Pipeline;
@@ -118,7 +120,9 @@ public final class MovingPipelines {
                 .filter(table -> table.kind() == Destination.Kind.KEYED)
                 .map(Destination::table)
                 .collect(Collectors.toCollection(TreeSet::new));
-        return new JobPipeline.Tables(read, written, folded, gated, keyed);
+        Set<String> maintained = new TreeSet<>(written.keySet());
+        maintained.removeIf(table -> !plans.isMaintained(table));
+        return new JobPipeline.Tables(read, written, folded, gated, keyed, maintained);
     }
 
     /** See {@link StateTransitions#destinations}. */
@@ -126,9 +130,33 @@ public final class MovingPipelines {
         return new StateTransitions(project.states(), runtime.traits()).destinations(script);
     }
 
-    /** Whether the sources of a script still have all their events. */
-    public boolean keepsHistory(PlannedScript script) {
-        return new RebuildHarms(runtime, project).keepsHistory(script);
+    /** See {@link RebuildHarms#keepsHistory}. */
+    public boolean keepsHistory(PlannedScript old, PlannedScript next, StateMapping mapping, Set<String> reread) {
+        return new RebuildHarms(runtime, project).keepsHistory(old, next, mapping, reread);
+    }
+
+    /** The pipelines of the project that read a served table. One that cannot be planned counts as a reader. */
+    public Set<String> readersOf(String topic) {
+        Set<String> readers = new TreeSet<>();
+        others.topicsRead().forEach((name, topics) -> {
+            if (topics.contains(topic)) {
+                readers.add(name);
+            }
+        });
+        pipelines().map(Pipeline::name).filter(name -> reads(name, topic)).forEach(readers::add);
+        return readers;
+    }
+
+    private boolean reads(String pipeline, String topic) {
+        try {
+            PlannedScript script = plans.plan(pipeline);
+            return script != null
+                    && script.sources().stream()
+                            .anyMatch(table -> table.isServed()
+                                    && ProjectGraph.topic(table).equals(topic));
+        } catch (MillraceException e) {
+            return true;
+        }
     }
 
     /** Whether a pipeline has ever run in {@code millrace up}. */
@@ -188,10 +216,5 @@ public final class MovingPipelines {
                 .filter(change -> names.contains(change.name())
                         && (change.action() == ChangePlan.Action.DECIDE || change.action() == ChangePlan.Action.ERROR))
                 .findFirst();
-    }
-
-    /** Deletes the state of a pipeline. The server will not take it for lost. */
-    public void forget(String pipeline) {
-        project.states().forget(pipeline);
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.BrokerException;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -62,10 +63,22 @@ public final class RebuildHarms {
         return harms;
     }
 
-    /** False also if the sources cannot be asked. */
-    public boolean keepsHistory(PlannedScript script) {
+    /**
+     * Whether the sources still have all events that an edit reads again, or that are in the state which it drops. False also if they
+     * cannot be asked.
+     *
+     * @param reread names of the new version's sources
+     */
+    public boolean keepsHistory(PlannedScript old, PlannedScript next, StateMapping mapping, Set<String> reread) {
+        Set<String> dropped = mapping.sourcesOfDroppedState();
         try {
-            return script.sources().stream().allMatch(source -> history.loss(source, script) == null);
+            return next.sources().stream()
+                            .filter(source -> reread.contains(source.name()))
+                            .allMatch(source -> history.loss(source, next) == null)
+                    && old.sources().stream()
+                            .filter(source -> dropped.contains(source.name())
+                                    && next.sources().stream().anyMatch(its -> history.overlap(its, source)))
+                            .allMatch(source -> history.loss(source, old) == null);
         } catch (BrokerException | MillraceException e) {
             return false;
         }
