@@ -462,6 +462,9 @@ final class Aggregates {
             }
             fraction = List.of(Literals.numeric(number));
         }
+        if (value.kind() == Kind.ARRAY && casts.hasSortKey(value.type().element())) {
+            throw Invalid.unsupported(name + " of values of type " + value.type(), "Apply it to one element.");
+        }
         if (name.equals("mode")) {
             if (value.type().hasSpellings()) {
                 throw Invalid.unsupported(
