@@ -213,8 +213,14 @@ public final class FlinkCluster implements SessionCluster {
     }
 
     private void awaitEnd(String jobId) {
-        while (!JobView.isOver(uncachedState(jobId))) {
-            pause();
+        try {
+            while (!JobView.isOver(uncachedState(jobId))) {
+                pause();
+            }
+        } catch (Refusal e) {
+            if (e.code() != ErrorCode.NOT_FOUND) { // a job that is being archived is not found for a moment
+                throw e;
+            }
         }
     }
 
