@@ -63,9 +63,13 @@ class DeployedMigrationsTest {
                 CommandRun.file(folder, "views.sql", VIEWS.replace("* 2", "* 3"));
                 RunningFolder.until("the edit waits", () -> up.text("/api/pipelines/doubled")
                         .contains("'millrace deploy' applies"));
+                assertThat(up.get("/health").path("status").asText()).isEqualTo("ok");
                 postgres.execute("ALTER TYPE stage ADD VALUE 'returned'");
                 RunningFolder.until("the migration waits with it", () -> up.text("/api/pipelines/paid")
                         .contains("'millrace deploy' applies"));
+                assertThat(up.get("/health").path("status").asText()).isNotEqualTo("ok");
+                assertThat(up.text("/api/pipelines/paid")).contains("whose labels have since changed");
+                assertThat(up.text("/api/pipelines/revenue")).doesNotContain("whose labels");
                 up.awaitRows("doubled", "20007.250");
                 assertThat(flink.runningJobs()).hasSize(1);
             }

@@ -17,6 +17,11 @@ public final class EnumLabels {
         return type.startsWith(PREFIX);
     }
 
+    /** Whether a constant of a plan names an enum or an array of one. */
+    public static boolean isCodeOrArray(String constant) {
+        return isCode(constant) || constant.startsWith("_" + PREFIX);
+    }
+
     /** A number that ascends with the labels. */
     static int rank(String label, String code) {
         int offset = code.indexOf('\n' + JsonValue.quote(label));

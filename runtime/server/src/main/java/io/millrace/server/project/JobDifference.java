@@ -1,16 +1,22 @@
 package io.millrace.server.project;
 
 import io.millrace.app.pipeline.Addresses;
+import io.millrace.base.Json;
 import io.millrace.data.MillraceException;
+import io.millrace.plan.postgres.EnumLabels;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -77,12 +83,30 @@ public record JobDifference(String reason, boolean makesRowsWrong) {
                         .filter(now -> now.identifier().equals(table.identifier()))
                         .flatMap(now -> retypedColumns(table, now)))
                 .toList();
-        return Optional.of(
-                retyped.isEmpty()
-                        ? new JobDifference("Its SQL has changed, and its job runs the earlier version.", false)
-                        : new JobDifference(
-                                "Its job reads " + String.join(", ", retyped) + " with a type that has since changed.",
-                                true));
+        if (!retyped.isEmpty()) {
+            return Optional.of(new JobDifference(
+                    "Its job reads " + String.join(", ", retyped) + " with a type that has since changed.", true));
+        } else if (wanted != null && haveLabelsChanged(old, wanted)) {
+            return Optional.of(new JobDifference("Its job uses an enum whose labels have since changed.", true));
+        }
+        return Optional.of(new JobDifference("Its SQL has changed, and its job runs the earlier version.", false));
+    }
+
+    /** A plan has the labels of the enums that it orders or casts to, and refuses a row with any other label. */
+    private static boolean haveLabelsChanged(PlannedScript old, PlannedScript wanted) {
+        Set<String> before = enumsOf(old);
+        Set<String> now = enumsOf(wanted);
+        return !before.containsAll(now) && !now.containsAll(before);
+    }
+
+    private static Set<String> enumsOf(PlannedScript script) {
+        try {
+            return Json.mapper().readTree(script.planJson()).findValuesAsText("value").stream()
+                    .filter(EnumLabels::isCodeOrArray)
+                    .collect(Collectors.toSet());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static Stream<String> retypedColumns(PlannedTable before, PlannedTable now) {
