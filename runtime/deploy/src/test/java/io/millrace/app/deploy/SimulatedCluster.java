@@ -282,7 +282,10 @@ final class SimulatedCluster implements SessionCluster {
             throw new AssertionError("the jar " + jar + " cannot be read", e);
         }
         job.restored = snapshots.get(how.savepoint());
-        job.isBroken = world.isFault() || world.isFault();
+        job.isBroken = world.isFault();
+        if (!job.isBroken) { // twice as likely as other faults
+            job.isBroken = world.isFault();
+        }
         world.call("start", () -> {
             assertThat(jobs).doesNotContainKey(job.id);
             if (how.savepoint() != null && job.restored == null) {
