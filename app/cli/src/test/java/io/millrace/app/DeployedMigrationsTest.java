@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.testkit.PostgresServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +59,12 @@ class DeployedMigrationsTest {
                 awaitFollowed(up, "paid", "revenue", "doubled", "placed");
 
                 db.run("CREATE OR REPLACE MATERIALIZED VIEW placed AS SELECT count(*) AS n FROM orders WHERE id > 1");
-                up.awaitRows("placed", "2");
+                Set<String> states = new HashSet<>();
+                RunningFolder.until("the job has followed", () -> {
+                    states.add(up.get("/api/pipelines/placed").path("state").asText());
+                    return up.get("/api/tables/placed").at("/rows/0/0").asInt() == 2;
+                });
+                assertThat(states).as("while the job is replaced").containsExactlyInAnyOrder("running", "starting");
                 awaitFollowed(up, "paid", "revenue", "doubled", "placed");
 
                 CommandRun.file(folder, "views.sql", VIEWS.replace("* 2", "* 3"));

@@ -142,10 +142,22 @@ public final class DeployedPipelines extends RecordedPipelines {
                             System.currentTimeMillis(),
                             null));
         }
+        if (link != null && isBeingReplaced(deployment, link, job.state())) {
+            job = job.with(PipelineStatus.State.STARTING, null);
+        }
         return link != null && link.isOf(deployment)
                 ? link.statuses(deployment, job)
                 : HostedStatuses.plain(
                         deployment, HostedStatuses.ofJob(deployment, folder.spec(deployment), job, null));
+    }
+
+    /** Between two jobs the tables do not advance, so they must not count as stopped on request, or as finished. */
+    private boolean isBeingReplaced(Deployment deployment, JobLink link, PipelineStatus.State state) {
+        return switch (state) {
+            case RUNNING -> !link.isOf(deployment);
+            case STOPPING, STOPPED, FINISHED -> !link.hasEnded() && JobOperation.intendsToRun(project, deployment);
+            default -> false;
+        };
     }
 
     @Override

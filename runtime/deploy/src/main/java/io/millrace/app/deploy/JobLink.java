@@ -122,6 +122,13 @@ final class JobLink implements AutoCloseable {
         return point != null && !point.hasEnded();
     }
 
+    /** Whether the job has delivered the end of its input. */
+    boolean hasEnded() {
+        JobStatus newest = status;
+        JobStatus.Point point = newest == null ? null : newest.point();
+        return point != null && point.hasEnded();
+    }
+
     Map<String, Long> leftOutRows(String pipeline) {
         JobStatus newest = status;
         return newest == null

@@ -121,13 +121,28 @@ public final class JobOperation implements AutoCloseable {
         return Files.exists(intentFile(FolderClaim.marks(project)));
     }
 
+    /** Whether a job is to run after the operation that is under way, or was interrupted. */
+    static boolean intendsToRun(Path project, Deployment job) {
+        try {
+            return readIntent(FolderClaim.marks(project))
+                    .runs()
+                    .containsKey(job.progress().run());
+        } catch (IOException e) {
+            return false; // there is none, or it has just ended
+        }
+    }
+
+    private static Intent readIntent(Path marks) throws IOException {
+        return Json.lenientReader().readValue(intentFile(marks).toFile(), Intent.class);
+    }
+
     private static Path intentFile(Path marks) {
         return marks.resolve("deploy.json");
     }
 
     private void open() throws IOException {
         if (Files.exists(intentFile(marks))) {
-            Intent recorded = Json.lenientReader().readValue(intentFile(marks).toFile(), Intent.class);
+            Intent recorded = readIntent(marks);
             if (recorded.version() > VERSION) {
                 throw new MillraceException(
                         ErrorCode.UNAVAILABLE,
