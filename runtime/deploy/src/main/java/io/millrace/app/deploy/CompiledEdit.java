@@ -109,8 +109,13 @@ final class CompiledEdit implements PlannedEdit {
     @Override
     public Set<String> replacing() {
         Set<String> names = new TreeSet<>(steps.keySet());
-        names.removeIf(name -> requireNonNull(steps.get(name)).way() != ClusterEdit.Way.REPLACE);
+        names.removeIf(name -> !isReplacing(name));
         return names;
+    }
+
+    private boolean isReplacing(String pipeline) {
+        EditWays.Step step = steps.get(pipeline);
+        return step != null && step.way() == ClusterEdit.Way.REPLACE;
     }
 
     private @Nullable Migration migrationOf(String pipeline) {
@@ -177,11 +182,6 @@ final class CompiledEdit implements PlannedEdit {
             }
         });
         return new CarriedInput.Changes(
-                isPromoted,
-                predecessor,
-                newLinks,
-                backlogs,
-                replacing().contains(name),
-                isPromoted ? null : migrationOf(name));
+                isPromoted, predecessor, newLinks, backlogs, isReplacing(name), isPromoted ? null : migrationOf(name));
     }
 }

@@ -50,7 +50,7 @@ public final class DeployClient {
     /** Waits for its turn, behind a request that the leader has yet to carry out. Without a leader, it replaces that request. */
     public static JobOperation begin(Path project, Consumer<String> notices) throws InterruptedException {
         RequestFiles requests = new RequestFiles(project);
-        MoveProgress progress = new MoveProgress(notices);
+        MoveProgress progress = new MoveProgress(JobSite.REAL, notices);
         while (true) {
             while (requests.hasRequest() && LocalServer.takesRequests(project)) {
                 progress.waitFor("another command that changes this project's jobs");

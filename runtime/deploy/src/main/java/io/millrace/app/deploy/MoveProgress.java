@@ -17,10 +17,6 @@ final class MoveProgress {
     private long saidNanos;
     private long bytes;
 
-    MoveProgress(Consumer<String> notices) {
-        this(JobSite.REAL, notices);
-    }
-
     MoveProgress(JobSite site, Consumer<String> notices) {
         this.site = site;
         this.startNanos = site.nanoTime();

@@ -297,7 +297,7 @@ public final class OperatorDeployer {
         Duration checkpoints = folder.spec(job).checkpointInterval().multipliedBy(3);
         Duration silence = checkpoints.compareTo(MIN_SILENCE) > 0 ? checkpoints : MIN_SILENCE;
         JobStatus before = log.followStatus();
-        MoveProgress progress = new MoveProgress(notices);
+        MoveProgress progress = new MoveProgress(JobSite.REAL, notices);
         while (before != null && !progress.hasTaken(silence)) {
             progress.waitFor("any sign that " + OperatorJob.resource(job) + " still runs");
             if (!before.equals(log.followStatus())) {

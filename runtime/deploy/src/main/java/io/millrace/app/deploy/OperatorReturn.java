@@ -44,7 +44,7 @@ final class OperatorReturn implements AutoCloseable {
         this.moves = moves;
         this.job = job;
         this.notices = notices;
-        this.progress = new MoveProgress(notices);
+        this.progress = new MoveProgress(JobSite.REAL, notices);
     }
 
     /** Waits for the state, however long the user takes, and installs it. */

@@ -162,7 +162,7 @@ final class StateMoves implements LocalStates {
 
     /** A pipeline keeps its folder until its last snapshot is written. */
     private SettledState open(JobSpec.Pipeline pipeline, Graph graph) throws IOException, InterruptedException {
-        MoveProgress progress = new MoveProgress(notices);
+        MoveProgress progress = new MoveProgress(JobSite.REAL, notices);
         while (true) {
             Path path = states.folderOf(pipeline.name())
                     .filter(StateFolder::hasSnapshot)

@@ -35,7 +35,7 @@ final class StateUpload implements Consumer<StateChunk> {
         this.job = job;
         this.folders = folders;
         this.notices = notices;
-        this.progress = new MoveProgress(notices);
+        this.progress = new MoveProgress(JobSite.REAL, notices);
     }
 
     @Override
