@@ -41,10 +41,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RecordedEditsTest {
     /** By sample, the faults that were found after the recording. */
-    private static final Map<String, String> LATER_FAULTS = Map.of("postgres-2", "NAN_COMPARISON");
+    private static final Map<String, String> LATER_FAULTS =
+            Map.of("postgres-2", "NAN_COMPARISON", "flink-34", "FROZEN_CLOCK", "postgres-9", "FROZEN_CLOCK");
 
     private static final String USUAL =
-            System.getProperty("edits", "fault-.*|flink-(8|18|20|38)|postgres-[14]|nexmark-5|security.*");
+            System.getProperty("edits", "fault-.*|flink-(8|18|20|35|38)|postgres-[14]|nexmark-5|security.*");
 
     private static PipelineRuntime runtime;
 

@@ -17,6 +17,7 @@ import io.millrace.plan.Sink;
 import io.millrace.plan.Union;
 import io.millrace.plan.changelog.Changes;
 import io.millrace.plan.engines.SoundPlan;
+import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RankStrategy;
 import io.millrace.plan.spec.StateMetadata;
 import java.util.HashMap;
@@ -75,11 +76,15 @@ final class ChangeOrder {
         if (node instanceof Rank it) {
             return "rank " + List.of(it.partition().size(), it.updatesByRank(), it.deletesFirst(), inputs);
         } else if (node instanceof Join it) {
+            // The right input of these only shows and hides the current rows of the left one, so its order does not
+            // matter.
+            boolean onlyFilters =
+                    it.join().joinType() == JoinType.SEMI || it.join().joinType() == JoinType.ANTI;
             return "join "
                     + List.of(
                             it.join().joinType(),
                             Terms.text(relations.input(it).select(it.join().leftKeys())),
-                            inputs);
+                            onlyFilters ? inputs.subList(0, 1) : inputs);
         }
         return node.getClass().getSimpleName() + relations.of(node).rows() + inputs;
     }
