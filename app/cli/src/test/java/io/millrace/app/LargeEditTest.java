@@ -80,10 +80,9 @@ class LargeEditTest {
                 send(producer, 10, KEYS);
                 up.awaitRows("kept", row(KEYS));
                 up.awaitRows("edited", row(KEYS - 1));
-                long stateBytes = flink.askJob("/checkpoints")
-                        .at("/latest/completed/state_size")
-                        .asLong();
-                assertThat(stateBytes).isGreaterThan((long) KEYS * PAD_LENGTH);
+                // Flink caches its statistics, so they may still be those of an earlier checkpoint.
+                RunningFolder.until("a checkpoint has all keys", () -> stateBytes(flink) > (long) KEYS * PAD_LENGTH);
+                long stateBytes = stateBytes(flink);
                 for (int version = 2; version <= 3; version++) {
                     if (extraLength(version) > 0) {
                         up.expire("ids");
@@ -99,6 +98,10 @@ class LargeEditTest {
                 }
             }
         }
+    }
+
+    private static long stateBytes(FlinkProcesses flink) throws Exception {
+        return flink.askJob("/checkpoints").at("/latest/completed/state_size").asLong();
     }
 
     private static String incompressibleText() {

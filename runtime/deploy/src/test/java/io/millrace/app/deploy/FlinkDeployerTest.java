@@ -84,6 +84,7 @@ class FlinkDeployerTest {
             asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
             if (exchange.getRequestMethod().equals("PATCH")) {
                 answers.put(exchange.getRequestURI().getPath(), "{\"state\": \"CANCELED\"}");
+                answers.put(exchange.getRequestURI().getPath() + "/status", "{\"status\": \"CANCELED\"}");
             }
             byte[] answer = answers.getOrDefault(exchange.getRequestURI().getPath(), "{}")
                     .getBytes(StandardCharsets.UTF_8);
