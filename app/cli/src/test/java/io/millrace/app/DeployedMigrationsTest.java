@@ -62,7 +62,7 @@ class DeployedMigrationsTest {
                 Set<String> states = new HashSet<>();
                 RunningFolder.until("the job has followed", () -> {
                     states.add(up.get("/api/pipelines/placed").path("state").asText());
-                    return up.get("/api/tables/placed").at("/rows/0/0").asInt() == 2;
+                    return up.rows("placed").equals(List.of("2"));
                 });
                 assertThat(states).as("while the job is replaced").containsExactlyInAnyOrder("running", "starting");
                 awaitFollowed(up, "paid", "revenue", "doubled", "placed");

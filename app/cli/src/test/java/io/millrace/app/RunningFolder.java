@@ -194,7 +194,7 @@ public final class RunningFolder implements AutoCloseable {
         }
     }
 
-    private List<String> rows(String table) throws Exception {
+    List<String> rows(String table) throws Exception {
         return get("/api/tables/" + table)
                 .path("rows")
                 .valueStream()
