@@ -88,8 +88,7 @@ class LargerThanMemoryTest {
         }
 
         assertThat(query("SELECT n, total FROM results")).containsExactly(count, total);
-        // Most rows are on disk, where compression leaves at least the 32 digits of each text.
-        assertThat(server.get("/api/memory").path("diskBytes").asLong()).isGreaterThan(keys / 2 * 32);
+        assertMostRowsAreOnDisk(keys);
     }
 
     @Test
@@ -106,7 +105,7 @@ class LargerThanMemoryTest {
                         SELECT count(*), sum(id) FILTER (WHERE payload = %s AND n = CASE WHEN id %% %d < %d THEN 2 ELSE 1 END)
                         FROM results""".formatted(TEXT.formatted("id * n"), STRIDE, KILLS)))
                 .containsExactly(keys, LongStream.range(0, keys).sum());
-        assertThat(largestOwnerBytes()).isGreaterThanOrEqualTo(3 * HEAP_BYTES);
+        assertMostRowsAreOnDisk(keys);
     }
 
     /** The rows of one shard are more than half of the heap, so that no epoch of the fill may hold them all. */
@@ -212,14 +211,9 @@ class LargerThanMemoryTest {
         return status;
     }
 
-    private long largestOwnerBytes() throws Exception {
-        long largest = 0;
-        for (JsonNode owner : server.get("/api/memory").path("owners")) {
-            largest = Math.max(
-                    largest,
-                    owner.path("memoryBytes").asLong() + owner.path("diskBytes").asLong());
-        }
-        return largest;
+    /** Compression leaves at least the 32 digits of each text. */
+    private void assertMostRowsAreOnDisk(long keys) throws Exception {
+        assertThat(server.get("/api/memory").path("diskBytes").asLong()).isGreaterThan(keys / 2 * 32);
     }
 
     private List<Long> query(String sql) throws Exception {
