@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -127,7 +128,8 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     private List<PipelineStatus> lookAtJob(Deployment deployment) {
-        PipelineStatus job = DeployedStatus.of(deployment, System.currentTimeMillis())
+        AtomicBoolean isKnown = new AtomicBoolean();
+        PipelineStatus job = DeployedStatus.of(deployment, System.currentTimeMillis(), view -> isKnown.set(true))
                 .catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
         JobLink link = links.get(deployment.name());
         if (job.state() == PipelineStatus.State.FINISHED
@@ -142,7 +144,7 @@ public final class DeployedPipelines extends RecordedPipelines {
                             System.currentTimeMillis(),
                             null));
         }
-        if (link != null && isBeingReplaced(deployment, link, job.state())) {
+        if (link != null && isBeingReplaced(deployment, link, job.state(), isKnown.get())) {
             job = job.with(PipelineStatus.State.STARTING, null);
         }
         return link != null && link.isOf(deployment)
@@ -151,11 +153,16 @@ public final class DeployedPipelines extends RecordedPipelines {
                         deployment, HostedStatuses.ofJob(deployment, folder.spec(deployment), job, null));
     }
 
-    /** Between two jobs the tables do not advance, so they must not count as stopped on request, or as finished. */
-    private boolean isBeingReplaced(Deployment deployment, JobLink link, PipelineStatus.State state) {
+    /**
+     * Between two jobs the tables do not advance, so they must not count as stopped on request, or as finished.
+     *
+     * @param isKnown whether the cluster knows the job, which is recorded before it is submitted
+     */
+    private boolean isBeingReplaced(Deployment deployment, JobLink link, PipelineStatus.State state, boolean isKnown) {
         return switch (state) {
             case RUNNING -> !link.isOf(deployment);
             case STOPPING, STOPPED, FINISHED -> !link.hasEnded() && JobOperation.intendsToRun(project, deployment);
+            case FAILED -> !isKnown && JobOperation.intendsToRun(project, deployment);
             default -> false;
         };
     }
