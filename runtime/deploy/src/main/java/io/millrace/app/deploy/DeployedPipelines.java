@@ -30,8 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -120,51 +118,23 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     private PipelineStatus look(Deployment deployment) {
-        AtomicReference<@Nullable JobView> job = new AtomicReference<>();
-        PipelineStatus status = DeployedStatus.of(deployment, System.currentTimeMillis(), job::set);
-        catchUps.look(deployment, job.get());
-        jobs.compute(deployment.name(), (name, before) -> job.get());
-        return status.catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
+        DeployedStatus.Observation seen = DeployedStatus.observe(deployment, System.currentTimeMillis());
+        catchUps.look(deployment, seen.job());
+        jobs.compute(deployment.name(), (name, before) -> seen.job());
+        return seen.status().catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
     }
 
     private List<PipelineStatus> lookAtJob(Deployment deployment) {
-        AtomicBoolean isKnown = new AtomicBoolean();
-        PipelineStatus job = DeployedStatus.of(deployment, System.currentTimeMillis(), view -> isKnown.set(true))
-                .catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
         JobLink link = links.get(deployment.name());
-        if (job.state() == PipelineStatus.State.FINISHED
-                && link != null
-                && link.hasOpenInput()
-                && !JobOperation.isRecorded(project)) {
-            job = job.with(
-                    PipelineStatus.State.FAILED,
-                    new PipelineStatus.Problem(
-                            "The job was stopped on its cluster, or by a command that was interrupted",
-                            "'millrace start " + deployment.pipelines().get(0) + "' resumes it.",
-                            System.currentTimeMillis(),
-                            null));
-        }
-        if (link != null && isBeingReplaced(deployment, link, job.state(), isKnown.get())) {
-            job = job.with(PipelineStatus.State.STARTING, null);
-        }
+        long nowMillis = System.currentTimeMillis();
+        PipelineStatus job = (link == null
+                        ? DeployedStatus.of(deployment, nowMillis)
+                        : DeployedStatus.ofLinked(project, deployment, link, nowMillis))
+                .catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
         return link != null && link.isOf(deployment)
                 ? link.statuses(deployment, job)
                 : HostedStatuses.plain(
                         deployment, HostedStatuses.ofJob(deployment, folder.spec(deployment), job, null));
-    }
-
-    /**
-     * Between two jobs the tables do not advance, so they must not count as stopped on request, or as finished.
-     *
-     * @param isKnown whether the cluster knows the job, which is recorded before it is submitted
-     */
-    private boolean isBeingReplaced(Deployment deployment, JobLink link, PipelineStatus.State state, boolean isKnown) {
-        return switch (state) {
-            case RUNNING -> !link.isOf(deployment);
-            case STOPPING, STOPPED, FINISHED -> !link.hasEnded() && JobOperation.intendsToRun(project, deployment);
-            case FAILED -> !isKnown && JobOperation.intendsToRun(project, deployment);
-            default -> false;
-        };
     }
 
     @Override

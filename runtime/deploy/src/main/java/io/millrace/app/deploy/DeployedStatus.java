@@ -8,33 +8,66 @@ import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.pipeline.PipelineStatus.State;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A pipeline on a cluster in the words that all pipelines have. */
 final class DeployedStatus {
     private DeployedStatus() {}
 
+    /** @param job null if the cluster was not asked, did not answer, or does not know the job */
+    record Observation(PipelineStatus status, @Nullable JobView job) {}
+
     /** Asks the cluster. Never throws: a cluster that does not answer is what is wrong with the pipeline. */
     static PipelineStatus of(Deployment deployment, long nowMillis) {
-        return of(deployment, nowMillis, job -> {});
+        return observe(deployment, nowMillis).status();
     }
 
-    /** @param onJob gets the job, if the cluster has answered */
-    static PipelineStatus of(Deployment deployment, long nowMillis, Consumer<JobView> onJob) {
+    /**
+     * The status of a job whose tables this server shows. Between two jobs they do not advance, so they must not count as stopped on
+     * request, as finished or as failed.
+     */
+    static PipelineStatus ofLinked(Path project, Deployment deployment, JobLink link, long nowMillis) {
+        Observation seen = observe(deployment, nowMillis);
+        PipelineStatus status = seen.status();
+        // Read after the cluster's answer, because an operation records its intent before it stops a job.
+        JobOperation.Goal goal = JobOperation.goalFor(project, deployment);
+        boolean isBeingReplaced =
+                switch (status.state()) {
+                    case RUNNING -> !link.isOf(deployment);
+                    case STOPPING, STOPPED, FINISHED -> goal == JobOperation.Goal.RUN && !link.hasEnded();
+                    // A job is recorded before it is submitted.
+                    case FAILED -> goal == JobOperation.Goal.RUN && seen.job() == null;
+                    default -> false;
+                };
+        if (isBeingReplaced) {
+            return status.with(State.STARTING, null);
+        } else if (status.state() == State.FINISHED && goal == JobOperation.Goal.NONE && link.hasOpenInput()) {
+            return status.with(
+                    State.FAILED,
+                    new Problem(
+                            "The job was stopped on its cluster, or by a command that was interrupted",
+                            "'millrace start " + deployment.pipelines().get(0) + "' resumes it.",
+                            nowMillis,
+                            null));
+        }
+        return status;
+    }
+
+    /** Like {@link #of(Deployment, long)}, with the cluster's answer. */
+    static Observation observe(Deployment deployment, long nowMillis) {
         if (deployment.awaitsFirstJob()) {
-            return empty(deployment, State.STARTING, null);
+            return withoutJob(deployment, State.STARTING, null);
         } else if (deployment.isStopped()) {
-            return empty(deployment, State.STOPPED, null);
+            return withoutJob(deployment, State.STOPPED, null);
         } else if (deployment.operator() != null) {
-            return empty(deployment, State.RUNNING, null); // see OperatorJob.status
+            return withoutJob(deployment, State.RUNNING, null); // see OperatorJob.status
         }
         try {
             FlinkCluster cluster = new FlinkCluster(deployment.address());
             JobView job = cluster.job(deployment.jobId());
-            onJob.accept(job);
             State state = state(job);
             Problem problem = state == State.WAITING || state == State.FAILED
                     ? problem(
@@ -42,11 +75,11 @@ final class DeployedStatus {
                             deployment.pipelines().get(0),
                             nowMillis)
                     : null;
-            return of(deployment, job).with(state, problem);
+            return new Observation(of(deployment, job).with(state, problem), job);
         } catch (MillraceException e) {
             boolean isGone = e.code() == io.millrace.data.ErrorCode.NOT_FOUND;
             return isGone
-                    ? empty(
+                    ? withoutJob(
                             deployment,
                             State.FAILED,
                             new Problem(
@@ -61,7 +94,7 @@ final class DeployedStatus {
                                                                     : ".")),
                                     nowMillis,
                                     null))
-                    : empty(
+                    : withoutJob(
                             deployment,
                             State.WAITING,
                             new Problem(String.valueOf(e.getMessage()), e.hint(), nowMillis, null));
@@ -157,21 +190,21 @@ final class DeployedStatus {
         return "Runs on the Flink cluster at " + deployment.cluster() + ", job " + deployment.jobId() + ".";
     }
 
-    private static PipelineStatus empty(Deployment deployment, State state, @Nullable Problem problem) {
-        return new PipelineStatus(
-                        deployment.name(),
-                        PipelineStatus.Engine.FLINK,
-                        state,
-                        note(deployment),
-                        0,
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        null,
-                        null,
-                        0,
-                        0,
-                        0)
-                .with(state, problem);
+    private static Observation withoutJob(Deployment deployment, State state, @Nullable Problem problem) {
+        PipelineStatus status = new PipelineStatus(
+                deployment.name(),
+                PipelineStatus.Engine.FLINK,
+                state,
+                note(deployment),
+                0,
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                null,
+                0,
+                0,
+                0);
+        return new Observation(status.with(state, problem), null);
     }
 }

@@ -117,16 +117,19 @@ final class JobLink implements AutoCloseable {
 
     /** Whether the job has delivered a checkpoint, and its input had not ended then. */
     boolean hasOpenInput() {
-        JobStatus newest = status;
-        JobStatus.Point point = newest == null ? null : newest.point();
+        JobStatus.Point point = point();
         return point != null && !point.hasEnded();
     }
 
     /** Whether the job has delivered the end of its input. */
     boolean hasEnded() {
-        JobStatus newest = status;
-        JobStatus.Point point = newest == null ? null : newest.point();
+        JobStatus.Point point = point();
         return point != null && point.hasEnded();
+    }
+
+    private JobStatus.@Nullable Point point() {
+        JobStatus newest = status;
+        return newest == null ? null : newest.point();
     }
 
     Map<String, Long> leftOutRows(String pipeline) {

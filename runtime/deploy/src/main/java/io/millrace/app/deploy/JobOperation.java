@@ -48,6 +48,14 @@ public final class JobOperation implements AutoCloseable {
      */
     record Intent(int version, Map<String, String> runs) {}
 
+    /** What the operation that is under way, or was interrupted, intends for one job. */
+    enum Goal {
+        /** There is no operation. */
+        NONE,
+        RUN,
+        STOP
+    }
+
     private JobOperation(Deployments folder, Path marks, @Nullable FileChannel lock, Consumer<String> notices) {
         this.marks = marks;
         this.lock = lock;
@@ -121,14 +129,15 @@ public final class JobOperation implements AutoCloseable {
         return Files.exists(intentFile(FolderClaim.marks(project)));
     }
 
-    /** Whether a job is to run after the operation that is under way, or was interrupted. */
-    static boolean intendsToRun(Path project, Deployment job) {
+    static Goal goalFor(Path project, Deployment job) {
+        if (!isRecorded(project)) {
+            return Goal.NONE;
+        }
         try {
-            return readIntent(FolderClaim.marks(project))
-                    .runs()
-                    .containsKey(job.progress().run());
+            Intent intent = readIntent(FolderClaim.marks(project));
+            return intent.runs().containsKey(job.progress().run()) ? Goal.RUN : Goal.STOP;
         } catch (IOException e) {
-            return false; // there is none, or it has just ended
+            return Goal.NONE; // it has just ended
         }
     }
 
