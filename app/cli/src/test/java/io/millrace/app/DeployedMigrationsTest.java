@@ -65,6 +65,7 @@ class DeployedMigrationsTest {
                     return up.rows("placed").equals(List.of("2"));
                 });
                 assertThat(states).as("while the job is replaced").containsExactlyInAnyOrder("running", "starting");
+                up.awaitRows("placed", "2");
                 awaitFollowed(up, "paid", "revenue", "doubled", "placed");
 
                 CommandRun.file(folder, "views.sql", VIEWS.replace("* 2", "* 3"));

@@ -38,6 +38,9 @@ class LargerThanMemoryTest {
 
     private static final int TEXT_BYTES = 1024;
 
+    /** Compression leaves at least the digits that each text repeats. */
+    private static final int COMPRESSED_TEXT_BYTES = 32;
+
     /** In each round, one key in so many gets a further event. */
     private static final int STRIDE = 100;
 
@@ -88,7 +91,9 @@ class LargerThanMemoryTest {
         }
 
         assertThat(query("SELECT n, total FROM results")).containsExactly(count, total);
-        assertMostRowsAreOnDisk(keys);
+        assertThat(server.get("/api/memory").path("diskBytes").asLong())
+                .as("most rows are on disk")
+                .isGreaterThan(keys / 2 * COMPRESSED_TEXT_BYTES);
     }
 
     @Test
@@ -105,7 +110,8 @@ class LargerThanMemoryTest {
                         SELECT count(*), sum(id) FILTER (WHERE payload = %s AND n = CASE WHEN id %% %d < %d THEN 2 ELSE 1 END)
                         FROM results""".formatted(TEXT.formatted("id * n"), STRIDE, KILLS)))
                 .containsExactly(keys, LongStream.range(0, keys).sum());
-        assertMostRowsAreOnDisk(keys);
+        long rowsBeyondHeap = keys - HEAP_BYTES / TEXT_BYTES;
+        assertThat(diskBytesOfTable("results")).isGreaterThan(rowsBeyondHeap * COMPRESSED_TEXT_BYTES);
     }
 
     /** The rows of one shard are more than half of the heap, so that no epoch of the fill may hold them all. */
@@ -211,9 +217,16 @@ class LargerThanMemoryTest {
         return status;
     }
 
-    /** Compression leaves at least the 32 digits of each text. */
-    private void assertMostRowsAreOnDisk(long keys) throws Exception {
-        assertThat(server.get("/api/memory").path("diskBytes").asLong()).isGreaterThan(keys / 2 * 32);
+    /** Without the state of the operators that compute it. */
+    private long diskBytesOfTable(String table) throws Exception {
+        long bytes = 0;
+        for (JsonNode owner : server.get("/api/memory").path("owners")) {
+            if (owner.path("kind").asText().equals("table")
+                    && owner.path("name").asText().equals(table)) {
+                bytes += owner.path("diskBytes").asLong();
+            }
+        }
+        return bytes;
     }
 
     private List<Long> query(String sql) throws Exception {
