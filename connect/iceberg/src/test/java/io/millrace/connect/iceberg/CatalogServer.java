@@ -65,7 +65,8 @@ final class CatalogServer implements AutoCloseable {
     /** On the port that it had before. */
     void start() throws Exception {
         server = new Server();
-        ServerConnector connector = new ServerConnector(server);
+        // No acceptor thread: stop() interrupts it, which leaks a connection that it is just accepting.
+        ServerConnector connector = new ServerConnector(server, 0, 1);
         connector.setHost("127.0.0.1");
         connector.setPort(port);
         server.addConnector(connector);
