@@ -86,10 +86,4 @@ record Report(Input input, Map<Integer, OfPipeline> pipelines) {
     OfPipeline of(int pipeline) {
         return pipelines.getOrDefault(pipeline, OfPipeline.NOTHING);
     }
-
-    boolean hasReadInitialInput(JobPlan plan) {
-        return pipelines.keySet().stream()
-                .allMatch(index -> plan.pipeline(index).isCandidate()
-                        || of(index).unreadSources().isEmpty());
-    }
 }

@@ -29,6 +29,7 @@ public final class Tail extends JobTask {
     private final DeliveryThread thread = new DeliveryThread("millrace-deliver");
     private final TailDeliveries deliveries;
     private final WriteOrders orders;
+    private final InitialInput initialInput;
 
     /** By pipeline; empty until the first round, before which the blobs may still be imported. */
     private final List<JobJournals> journals = new CopyOnWriteArrayList<>();
@@ -77,6 +78,7 @@ public final class Tail extends JobTask {
         this.orders = new WriteOrders(plan.lanes().total());
         this.initialState = initialState;
         this.log = log;
+        this.initialInput = new InitialInput(plan);
         this.blobs = Objects.requireNonNull(store.byLane().get(0));
         this.pending = new PendingOutput(blobs);
         this.deliveries = new TailDeliveries(plan, log, journals);
@@ -126,7 +128,7 @@ public final class Tail extends JobTask {
         reports.clear();
         if (tick.kind() == Tick.Kind.RUN) {
             hasRun = true;
-            current = current.after(plan, tick, report);
+            current = current.after(tick, report, initialInput.isReadAfter(tick, report));
         } else if (tick.kind() == Tick.Kind.EXPORT) {
             export();
             own.finish();

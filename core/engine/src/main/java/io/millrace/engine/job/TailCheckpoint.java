@@ -25,14 +25,15 @@ record TailCheckpoint(
     static final TailCheckpoint INITIAL =
             new TailCheckpoint(0, Long.MIN_VALUE, true, false, true, false, false, null, Map.of());
 
-    TailCheckpoint after(JobPlan plan, Tick tick, Report report) {
+    /** @param hasReadInitialInput see {@link InitialInput} */
+    TailCheckpoint after(Tick tick, Report report, boolean hasReadInitialInput) {
         InputCut taken = tick.cut();
         boolean isNowWhole = report.input().isWhole();
         return new TailCheckpoint(
                 tick.epoch(),
                 tick.clockMillis(),
                 isNowWhole,
-                isNowWhole && report.hasReadInitialInput(plan),
+                isNowWhole && hasReadInitialInput,
                 report.input().isAligned(),
                 tick.isLast(),
                 report.input().haveCandidatesCaughtUp(),

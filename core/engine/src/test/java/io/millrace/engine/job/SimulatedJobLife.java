@@ -44,7 +44,7 @@ final class SimulatedJobLife {
     private static final int MAX_ROUNDS = 1_000;
     private static final int WORDS = 30;
     private static final String NAME = "words";
-    private static final String TABLE = "counts";
+    static final String TABLE = "counts";
 
     private final long seed;
     private final Random random;
@@ -373,7 +373,7 @@ final class SimulatedJobLife {
         return new JobPlan(pipelines, connectors, getClass().getClassLoader());
     }
 
-    private static Graph graph(Connectors connectors, String input, int level) {
+    static Graph graph(Connectors connectors, String input, int level) {
         TableDefinition words = new TableDefinition(input, input, TestGraphs.WORDS, List.of(), List.of(), Map.of());
         TableDefinition counts =
                 new TableDefinition(TABLE, TABLE, TestGraphs.COUNTS, List.of(), List.of("word"), Map.of());
