@@ -138,11 +138,20 @@ public final class CatalogController implements AutoCloseable {
         }
     }
 
-    /** The server has read a file. */
+    /** The server has read a file. This does not fail. */
     public void fileRead(String path, @Nullable String text) {
         DefinedFile file = store.image().files().get(path);
-        if (file != null && !Objects.equals(file.text(), text)) {
-            store.appendEventually(new CatalogRecord.AdoptFile(path, text));
+        if (file == null || Objects.equals(file.text(), text)) {
+            return;
+        }
+        CatalogImage image = store.appendEventually(new CatalogRecord.AdoptFile(path, text));
+        try {
+            // Until the folder has noted the edit's revision, a start would take its undoing for an old checkout.
+            if (store.isDurable() && !image.hasUnfinishedChange()) {
+                markReceived(image);
+            }
+        } catch (MillraceException e) {
+            // The next advance repeats it, and reports the failure.
         }
     }
 
