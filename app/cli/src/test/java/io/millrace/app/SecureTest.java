@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
-import io.millrace.data.BrokerLogins;
 import io.millrace.server.project.FolderClaim;
 import io.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
@@ -32,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
@@ -115,10 +113,6 @@ class SecureTest {
     @AfterAll
     static void stop() {
         up.close();
-        if (broker != null) {
-            // readAudit registers a login for this whole JVM, and a later test's broker can get the same port.
-            BrokerLogins.add(broker, Map.of());
-        }
     }
 
     private static String found(String pattern, String text) {
