@@ -9,6 +9,7 @@ import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.registry.http.RegistryOptions;
 import io.millrace.registry.http.RegistryServer;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.TransactionMarkers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,6 +137,7 @@ class SchemaEvolutionTest {
     }
 
     private List<ConsumerRecord<byte[], byte[]>> events(String topic) {
+        TransactionMarkers.await(broker.bootstrapServers());
         List<ConsumerRecord<byte[], byte[]>> events = new ArrayList<>();
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",

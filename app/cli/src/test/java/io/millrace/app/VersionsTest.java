@@ -11,6 +11,7 @@ import io.millrace.backbone.Topics;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.TransactionMarkers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,6 +86,7 @@ class VersionsTest {
 
     /** The table as readers of its topic see it. */
     private Map<String, Integer> totals() throws Exception {
+        TransactionMarkers.await(broker.bootstrapServers());
         Map<String, Integer> rows = new TreeMap<>();
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",

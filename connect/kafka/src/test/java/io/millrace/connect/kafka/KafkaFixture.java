@@ -13,6 +13,7 @@ import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.SplitOutput;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.TransactionMarkers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,6 +117,7 @@ final class KafkaFixture {
 
     /** What is seen of a topic by whoever leaves out transactions that are open or were aborted. */
     static List<ConsumerRecord<String, String>> readCommitted(EmbeddedBroker broker, String topic) {
+        TransactionMarkers.await(broker.bootstrapServers());
         return read(broker, topic, "read_committed");
     }
 

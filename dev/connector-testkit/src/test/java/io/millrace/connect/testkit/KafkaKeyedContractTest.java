@@ -5,6 +5,7 @@ import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
 import io.millrace.base.Json;
+import io.millrace.testkit.TransactionMarkers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +75,7 @@ class KafkaKeyedContractTest extends KeyedSinkContract implements KillContract {
     }
 
     private static List<ConsumerRecord<String, String>> events(String topic) {
+        TransactionMarkers.await(broker.bootstrapServers());
         TopicPartition only = new TopicPartition(topic, 0);
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                 Map.of(
