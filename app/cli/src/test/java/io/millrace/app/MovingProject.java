@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A running project that gets transfers all the time, and what its tables have to show wherever their pipelines run. */
 final class MovingProject implements AutoCloseable {
@@ -33,6 +35,9 @@ final class MovingProject implements AutoCloseable {
     private static final String CHECKPOINTS = "SET 'execution.checkpointing.interval' = '300 ms';\n";
     private static final String KAFKA =
             "'connector' = 'kafka', 'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset', 'format' = 'json'";
+
+    private static final String BOOKS =
+            "SELECT (SELECT SUM(cents) FROM debits), (SELECT SUM(cents) FROM credits), (SELECT cents FROM turnover), (SELECT cents FROM gap)";
 
     /** The step after which the leader has all that it needs of a command. */
     static final String REQUESTED = "deploy requested";
@@ -241,14 +246,30 @@ final class MovingProject implements AutoCloseable {
         hasExpired = true;
     }
 
-    /** While transfers arrive, each statement sees the books at one point. They must not be split between two places. */
+    /**
+     * While transfers arrive, each statement sees the books at one point. They must not be split between two places.
+     *
+     * <p>A pipeline that has just resumed shows its first rows before it publishes its first point, and reads warn in between. So the
+     * reads count from the first one without a warning.
+     */
     void assertAtOnePoint(int reads) throws Exception {
-        for (int read = 0; read < reads; read++) {
-            List<Long> sums = query(
-                    "SELECT (SELECT SUM(cents) FROM debits), (SELECT SUM(cents) FROM credits), (SELECT cents FROM turnover), (SELECT cents FROM gap)");
-            assertThat(sums).containsExactly(sums.get(0), sums.get(0), sums.get(0) + bonus, 0L);
+        RunningFolder.until("the books are read without a warning", () -> {
+            Result books = query(BOOKS);
+            if (books.warning() != null) {
+                return false;
+            }
+            assertBalanced(books);
+            return true;
+        });
+        for (int read = 1; read < reads; read++) {
             TimeUnit.MILLISECONDS.sleep(30);
+            assertBalanced(query(BOOKS));
         }
+    }
+
+    private void assertBalanced(Result books) {
+        long debits = books.row().get(0);
+        assertThat(books.row()).as("%s", books).containsExactly(debits, debits, debits + bonus, 0L);
     }
 
     /** Holds the traffic up until all tables equal their queries. */
@@ -305,7 +326,7 @@ final class MovingProject implements AutoCloseable {
         send(PAYERS);
         raiseFee();
         execute("SET millrace.read_your_writes = on");
-        assertThat(query("SELECT cents FROM charged")).containsExactly(sumOf(PAYERS, 1) * fee);
+        assertThat(query("SELECT cents FROM charged").row()).containsExactly(sumOf(PAYERS, 1) * fee);
         execute("SET millrace.read_your_writes = off");
     }
 
@@ -315,7 +336,10 @@ final class MovingProject implements AutoCloseable {
         }
     }
 
-    private List<Long> query(String text) throws SQLException {
+    /** The only row of a statement, and its first warning. */
+    private record Result(List<Long> row, @Nullable SQLWarning warning) {}
+
+    private Result query(String text) throws SQLException {
         try (Statement statement = sql.createStatement();
                 ResultSet row = statement.executeQuery(text)) {
             assertThat(row.next()).isTrue();
@@ -323,7 +347,7 @@ final class MovingProject implements AutoCloseable {
             for (int column = 1; column <= row.getMetaData().getColumnCount(); column++) {
                 values.add(row.getLong(column));
             }
-            return values;
+            return new Result(values, statement.getWarnings());
         }
     }
 
