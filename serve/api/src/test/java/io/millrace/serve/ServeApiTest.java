@@ -720,6 +720,35 @@ class ServeApiTest {
         }
     }
 
+    /** Tables are served before their pipelines run, and by a standby even before they are loaded. */
+    @Test
+    void aServerIsNotHealthyBeforeItHasSampledItsPipelines() throws Exception {
+        AtomicBoolean isLoaded = new AtomicBoolean();
+        PipelineControl project = new PipelineControl() {
+            @Override
+            public @Nullable PipelineStatus apply(String name, Action action) {
+                return null;
+            }
+
+            @Override
+            public boolean hasLoadedPipelines() {
+                return isLoaded.get();
+            }
+        };
+        try (ServeServer other = ServeServer.start(
+                ServeOptions.of("unused").withAddress("127.0.0.1", 0),
+                new FakeLog(),
+                () -> isLoaded.get() ? List.of(PipelineStatus.notStarted("totals")) : List.of(),
+                project)) {
+            ApiClient client = new ApiClient(other.url());
+            assertThat(client.get("/ready").status()).isEqualTo(200);
+            assertThat(client.get("/health").json().get("status").asText()).isEqualTo("starting");
+
+            isLoaded.set(true);
+            assertThat(client.get("/health").json().get("problem").asText()).isEqualTo("totals is starting");
+        }
+    }
+
     /** The test would hang if closing waited for the clients to leave, or for the next heartbeat. */
     @Test
     void closingEndsOpenStreamsAndIsSafeTwice() throws Exception {

@@ -186,7 +186,8 @@ class PowerFailureTest {
                 .lines()
                 .toList());
         awaitRows("archive", idsOfGroup(paid, 2), this::archived);
-        assertThat(server.statusOf("/health")).isEqualTo(200);
+        JsonNode health = server.get("/health");
+        assertThat(health.path("status").asText()).as("%s", health).isEqualTo("ok");
         System.out.printf(
                 "before seed %d: right over %d events; %d are lost so far%n",
                 seed, events.size(), lastId - acknowledged.size() - events.size());

@@ -439,6 +439,11 @@ public final class Service implements PipelineControl, AutoCloseable {
         return startup.remaining();
     }
 
+    @Override
+    public boolean hasLoadedPipelines() {
+        return startup.knowsPipelines();
+    }
+
     private boolean isStarting(String name) {
         Supervisor supervisor = supervisors.get(name);
         return supervisor != null

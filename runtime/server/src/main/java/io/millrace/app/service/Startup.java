@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
 final class Startup {
     private final Set<String> pipelines = new TreeSet<>();
     private Predicate<String> lacksTables = name -> false;
+    private boolean isStandby;
     private boolean knowsPipelines;
 
     /** A standby serves the tables of the other process before it listens. */
     synchronized void standsBy() {
-        knowsPipelines = true;
+        isStandby = true;
     }
 
     /** @param newLacksTables whether a pipeline is still on the way to serving its tables; must not block */
@@ -27,9 +28,13 @@ final class Startup {
         knowsPipelines = true;
     }
 
+    synchronized boolean knowsPipelines() {
+        return knowsPipelines;
+    }
+
     /** What is still missing; null if nothing is. */
     synchronized @Nullable String remaining() {
-        if (!knowsPipelines) {
+        if (!knowsPipelines && !isStandby) {
             return "the project's files are being read";
         }
         pipelines.removeIf(lacksTables.negate());

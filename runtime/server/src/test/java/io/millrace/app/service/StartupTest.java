@@ -27,5 +27,8 @@ class StartupTest {
     void aStandbyThatListensHasItsTables() {
         startup.standsBy();
         assertThat(startup.remaining()).isNull();
+        assertThat(startup.knowsPipelines()).isFalse();
+        startup.waitsFor(List.of("a"), name -> false);
+        assertThat(startup.knowsPipelines()).isTrue();
     }
 }

@@ -41,6 +41,7 @@ final class HealthRoutes {
     private final PipelineControl project;
     private final ServedTables tables;
     private final TopicRights rights;
+    private volatile boolean hasSampledAllPipelines;
 
     /** @param logProblem what has kept the log from being read for a given time; null if nothing does */
     HealthRoutes(
@@ -109,6 +110,7 @@ final class HealthRoutes {
     }
 
     private void health(Context context) {
+        String startup = sampleOncePipelinesAreLoaded() ? project.startup() : "the project's files are being read";
         List<Troubled> troubled = new ArrayList<>();
         for (PipelineView pipeline : sampler.newest().pipelines()) {
             PipelineView.Summary summary = pipeline.summary();
@@ -129,7 +131,7 @@ final class HealthRoutes {
         policyProblems().forEach(problem -> add(findings, "policy not valid", problem));
         VerifyControl verified = verifications.get();
         add(findings, "tables differ", verified == null ? null : verified.problem());
-        add(findings, STARTING, troubled.isEmpty() ? project.startup() : null);
+        add(findings, STARTING, troubled.isEmpty() ? startup : null);
         List<Warning> warnings = tables.all().stream()
                 .flatMap(table -> tables.staleness(table).stream()
                         .map(text -> new Warning(table.descriptor().name(), text)))
@@ -139,6 +141,19 @@ final class HealthRoutes {
                 findings,
                 troubled,
                 warnings.isEmpty() || rights.of(context).mayReadAll() ? warnings : List.of());
+    }
+
+    /**
+     * A sample from before the pipelines were loaded lacks them, and would pass for one without problems.
+     *
+     * @return whether the newest sample is from after that
+     */
+    private boolean sampleOncePipelinesAreLoaded() {
+        if (!hasSampledAllPipelines && project.hasLoadedPipelines()) {
+            sampler.refresh();
+            hasSampledAllPipelines = true;
+        }
+        return hasSampledAllPipelines;
     }
 
     private Stream<String> policyProblems() {

@@ -58,6 +58,11 @@ public interface PipelineControl {
         return null;
     }
 
+    /** Whether the statuses include every pipeline that the project had at the start. Once true, it stays true. */
+    default boolean hasLoadedPipelines() {
+        return true;
+    }
+
     /** Why changes of the project's files do not take effect; null if they do. */
     default @Nullable String problem() {
         return null;
