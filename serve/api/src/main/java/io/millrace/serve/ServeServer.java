@@ -79,7 +79,7 @@ public final class ServeServer implements AutoCloseable {
                 : new MemoryBudget(options.tableBytes());
         this.followed = new FollowedTables(follower, clients, alerts, budget, options.tableFolder());
         this.tables = new ServedTables(followed);
-        this.sampler = new StatusSampler(pipelines, tables);
+        this.sampler = new StatusSampler(pipelines, control::hasLoadedPipelines, tables);
         this.keeper = new TableKeeper(pipelines, tables);
         TopicReaders readers = new TopicReaders(clients);
         this.browsing = new Browsing(clients, readers, new Schemas(), new Resender(follower, writer, readers));

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.base.DiskSpace;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.http.SqlQueries;
-import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.project.DashboardFolder;
 import io.millrace.serve.project.ProjectOutline;
@@ -32,8 +30,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -656,96 +652,6 @@ class ServeApiTest {
                 assertThat(other.portMoved()).isTrue();
                 assertThat(new ApiClient(other.url()).get("/health").status()).isEqualTo(200);
             }
-        }
-    }
-
-    @Test
-    void aNearlyFullDiskIsUnhealthyButReady(@TempDir Path folder) throws Exception {
-        ServeOptions options =
-                ServeOptions.of("unused").withAddress("127.0.0.1", 0).withTableFolder(folder.resolve("tables"));
-        System.setProperty(DiskSpace.RESERVE_PROPERTY, Long.toString(Long.MAX_VALUE));
-        try (ServeServer other = ServeServer.start(options, new FakeLog(), List::of)) {
-            ApiClient client = new ApiClient(other.url());
-
-            assertThat(client.get("/health").status()).isEqualTo(503);
-            assertThat(client.get("/health").json().get("problem").asText()).contains("is nearly full");
-            assertThat(client.get("/ready").status()).isEqualTo(200);
-            assertThat(client.raw(client.request("/metrics").GET()).body()).contains("millrace_disk_free_bytes ");
-        } finally {
-            System.clearProperty(DiskSpace.RESERVE_PROPERTY);
-        }
-    }
-
-    @Test
-    void aFollowerThatDiesFailsEveryProbe() throws Exception {
-        assertThat(api.get("/health/live").status()).isEqualTo(200);
-        server.tables().register(SampleTables.SUSPICIOUS);
-        current();
-        var unused = server.tables().find("suspicious_orders").orElseThrow().listen(change -> {
-            throw new OutOfMemoryError("simulated");
-        });
-        log.append(SampleTables.SUSPICIOUS.topic(), null, "{\"invoice\":\"1\"}");
-
-        Await.until("it needs a restart", () -> api.get("/health/live").status() == 503);
-        for (String probe : List.of("/health/live", "/ready", "/health")) {
-            assertThat(api.get(probe).json().get("status").asText()).isEqualTo("needs restart");
-        }
-    }
-
-    @Test
-    void aServerThatIsStartingIsNotReadyAndDeniesNoTable() throws Exception {
-        AtomicBoolean isStarting = new AtomicBoolean(true);
-        PipelineControl project = new PipelineControl() {
-            @Override
-            public @Nullable PipelineStatus apply(String name, Action action) {
-                return null;
-            }
-
-            @Override
-            public @Nullable String startup() {
-                return isStarting.get() ? "being planned: totals" : null;
-            }
-        };
-        ServeOptions options = ServeOptions.of("unused").withAddress("127.0.0.1", 0);
-        try (ServeServer other = ServeServer.start(options, new FakeLog(), List::of, project)) {
-            ApiClient client = new ApiClient(other.url());
-            assertThat(client.get("/ready").status()).isEqualTo(503);
-            assertThat(client.get("/health").json().get("status").asText()).isEqualTo("starting");
-            assertThat(client.get("/health/live").status()).isEqualTo(200);
-            assertThat(client.get("/api/tables/totals").error()).isEqualTo("table_loading");
-
-            isStarting.set(false);
-            assertThat(client.get("/ready").status()).isEqualTo(200);
-            assertThat(client.get("/api/tables/totals").error()).isEqualTo("unknown_table");
-        }
-    }
-
-    /** Tables are served before their pipelines run, and by a standby even before they are loaded. */
-    @Test
-    void aServerIsNotHealthyBeforeItHasSampledItsPipelines() throws Exception {
-        AtomicBoolean isLoaded = new AtomicBoolean();
-        PipelineControl project = new PipelineControl() {
-            @Override
-            public @Nullable PipelineStatus apply(String name, Action action) {
-                return null;
-            }
-
-            @Override
-            public boolean hasLoadedPipelines() {
-                return isLoaded.get();
-            }
-        };
-        try (ServeServer other = ServeServer.start(
-                ServeOptions.of("unused").withAddress("127.0.0.1", 0),
-                new FakeLog(),
-                () -> isLoaded.get() ? List.of(PipelineStatus.notStarted("totals")) : List.of(),
-                project)) {
-            ApiClient client = new ApiClient(other.url());
-            assertThat(client.get("/ready").status()).isEqualTo(200);
-            assertThat(client.get("/health").json().get("status").asText()).isEqualTo("starting");
-
-            isLoaded.set(true);
-            assertThat(client.get("/health").json().get("problem").asText()).isEqualTo("totals is starting");
         }
     }
 

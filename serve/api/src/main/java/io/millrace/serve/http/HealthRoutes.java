@@ -41,7 +41,6 @@ final class HealthRoutes {
     private final PipelineControl project;
     private final ServedTables tables;
     private final TopicRights rights;
-    private volatile boolean hasSampledAllPipelines;
 
     /** @param logProblem what has kept the log from being read for a given time; null if nothing does */
     HealthRoutes(
@@ -110,9 +109,9 @@ final class HealthRoutes {
     }
 
     private void health(Context context) {
-        String startup = sampleOncePipelinesAreLoaded() ? project.startup() : "the project's files are being read";
+        StatusSampler.Sample sample = sampler.newest();
         List<Troubled> troubled = new ArrayList<>();
-        for (PipelineView pipeline : sampler.newest().pipelines()) {
+        for (PipelineView pipeline : sample.pipelines()) {
             PipelineView.Summary summary = pipeline.summary();
             if (!summary.isHealthy()) {
                 PipelineStatus.Problem problem = summary.problem();
@@ -131,7 +130,7 @@ final class HealthRoutes {
         policyProblems().forEach(problem -> add(findings, "policy not valid", problem));
         VerifyControl verified = verifications.get();
         add(findings, "tables differ", verified == null ? null : verified.problem());
-        add(findings, STARTING, troubled.isEmpty() ? startup : null);
+        add(findings, STARTING, troubled.isEmpty() ? startup(sample) : null);
         List<Warning> warnings = tables.all().stream()
                 .flatMap(table -> tables.staleness(table).stream()
                         .map(text -> new Warning(table.descriptor().name(), text)))
@@ -143,17 +142,10 @@ final class HealthRoutes {
                 warnings.isEmpty() || rights.of(context).mayReadAll() ? warnings : List.of());
     }
 
-    /**
-     * A sample from before the pipelines were loaded lacks them, and would pass for one without problems.
-     *
-     * @return whether the newest sample is from after that
-     */
-    private boolean sampleOncePipelinesAreLoaded() {
-        if (!hasSampledAllPipelines && project.hasLoadedPipelines()) {
-            sampler.refresh();
-            hasSampledAllPipelines = true;
-        }
-        return hasSampledAllPipelines;
+    /** An incomplete sample lacks pipelines, and would pass for one without problems. */
+    private @Nullable String startup(StatusSampler.Sample sample) {
+        String startup = project.startup();
+        return startup == null && !sample.isComplete() ? "the status of the pipelines is not known yet" : startup;
     }
 
     private Stream<String> policyProblems() {

@@ -14,7 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -30,10 +31,11 @@ public final class StatusSampler implements AutoCloseable {
 
     private final Liveness.Watch liveness = new Liveness.Watch("samples the status of pipelines");
     private final Supplier<List<PipelineStatus>> pipelines;
+    private final BooleanSupplier hasLoadedPipelines;
     private final ServedTables tables;
     private final ScheduledExecutorService timer;
     private final Map<String, PipelineHistory> histories = new ConcurrentHashMap<>();
-    private volatile Sample newest = new Sample(0, 0, List.of(), Map.of());
+    private volatile Sample newest = new Sample(0, 0, false, List.of(), Map.of());
     private volatile CpuMeter cpuMeter = CpuMeter.NONE;
 
     // Guarded by this.
@@ -57,13 +59,21 @@ public final class StatusSampler implements AutoCloseable {
      * What was true at one moment.
      *
      * @param number counts samples from 1; 0 before the first
+     * @param isComplete false if it was taken before the pipelines were loaded, and so may lack some
      * @param changesPerSecond by table
      */
     public record Sample(
-            long number, long atMillis, List<PipelineView> pipelines, Map<String, Double> changesPerSecond) {}
+            long number,
+            long atMillis,
+            boolean isComplete,
+            List<PipelineView> pipelines,
+            Map<String, Double> changesPerSecond) {}
 
-    public StatusSampler(Supplier<List<PipelineStatus>> pipelines, ServedTables tables) {
+    /** @param hasLoadedPipelines see {@link PipelineControl#hasLoadedPipelines} */
+    public StatusSampler(
+            Supplier<List<PipelineStatus>> pipelines, BooleanSupplier hasLoadedPipelines, ServedTables tables) {
         this.pipelines = pipelines;
+        this.hasLoadedPipelines = hasLoadedPipelines;
         this.tables = tables;
         this.recoveries = new Recoveries(tables::current);
         this.timer = Executors.newSingleThreadScheduledExecutor(Threads.daemonFactory("millrace-serve-sampler"));
@@ -77,13 +87,16 @@ public final class StatusSampler implements AutoCloseable {
         cpuMeter = meter;
     }
 
-    /** The newest sample. */
+    /** The newest sample. One from before the pipelines were loaded is replaced first, if they are loaded now. */
     public Sample newest() {
+        if (!newest.isComplete() && hasLoadedPipelines.getAsBoolean()) {
+            refresh();
+        }
         return newest;
     }
 
     public Optional<PipelineView> pipeline(String name) {
-        return newest.pipelines().stream()
+        return newest().pipelines().stream()
                 .filter(view -> view.summary().name().equals(name))
                 .findFirst();
     }
@@ -105,20 +118,23 @@ public final class StatusSampler implements AutoCloseable {
      * measured from the periodic sample before the last, since the last may be only an instant old.
      */
     public void refresh() {
-        withStatuses(statuses -> {
+        withStatuses((statuses, isComplete) -> {
             List<PipelineView> views = views(recoveries.observe(statuses), beforeLast, System.nanoTime());
-            newest = new Sample(newest.number() + 1, System.currentTimeMillis(), views, newest.changesPerSecond());
+            newest = new Sample(
+                    newest.number() + 1, System.currentTimeMillis(), isComplete, views, newest.changesPerSecond());
         });
     }
 
     private void sample() {
-        withStatuses(statuses -> sample(statuses, System.nanoTime(), System.currentTimeMillis()));
+        withStatuses(
+                (statuses, isComplete) -> sample(statuses, isComplete, System.nanoTime(), System.currentTimeMillis()));
     }
 
     /** A supplier that fails must not end the sampling: the last sample stays, and the failure is told once. */
-    private synchronized void withStatuses(Consumer<List<PipelineStatus>> action) {
+    private synchronized void withStatuses(BiConsumer<List<PipelineStatus>, Boolean> action) {
         try {
-            action.accept(pipelines.get());
+            boolean isComplete = hasLoadedPipelines.getAsBoolean(); // first, since loading may end during the next call
+            action.accept(pipelines.get(), isComplete);
             failing = false;
         } catch (RuntimeException e) {
             if (!failing) {
@@ -128,7 +144,7 @@ public final class StatusSampler implements AutoCloseable {
         }
     }
 
-    private void sample(List<PipelineStatus> statuses, long nowNanos, long nowMillis) {
+    private void sample(List<PipelineStatus> statuses, boolean isComplete, long nowNanos, long nowMillis) {
         double seconds = last.secondsUntil(nowNanos);
         sampleCpu(statuses, seconds);
         List<PipelineStatus> shown = recoveries.observe(statuses);
@@ -145,7 +161,7 @@ public final class StatusSampler implements AutoCloseable {
         histories.keySet().retainAll(now.keySet());
         beforeLast = last;
         last = new Totals(now, nowNanos);
-        newest = new Sample(newest.number() + 1, nowMillis, views, changesPerSecond(seconds));
+        newest = new Sample(newest.number() + 1, nowMillis, isComplete, views, changesPerSecond(seconds));
     }
 
     private List<PipelineView> views(List<PipelineStatus> statuses, Totals earlier, long nowNanos) {
