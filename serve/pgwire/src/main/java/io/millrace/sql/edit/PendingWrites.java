@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,9 @@ public final class PendingWrites {
     private final List<AuditEntry> ddlAudits = new ArrayList<>();
     private @Nullable DdlTransaction ddl;
     private long characters;
+
+    /** The locks that the current statement has taken for changes that it has not added yet. */
+    private Set<RowLocks.Key> provisional = new HashSet<>();
 
     /** How often the session holds each advisory lock beyond its transaction. */
     private final Map<RowLocks.Key, Integer> kept = new HashMap<>();
@@ -149,6 +153,7 @@ public final class PendingWrites {
 
     /** Keeps others from locking a whole table until the transaction ends, and returns the definition to write it with. */
     public TableRules enter(ProjectEdits.EditableTable table, Runnable whileWaiting) {
+        provisional = new HashSet<>(); // also for FOR UPDATE in a write, whose locks have to stay
         lock(List.of(new RowLocks.Key(RowLocks.Kind.WRITE, table.descriptor().name(), "")), whileWaiting);
         TableRules rules = table.rules();
         rules.index().load(table::present);
@@ -175,14 +180,44 @@ public final class PendingWrites {
         }
     }
 
-    /** Locks the rows that a statement writes. */
+    /**
+     * Locks the rows that a statement writes, and then its unique values. A statement that has started again keeps the locks that it still
+     * needs, so that it makes progress. It releases the others, and its values before it waits for a row: the holder of that row may need them.
+     */
     public void lock(WriteSet changes, Runnable whileWaiting) {
         String table = changes.rules().descriptor().name();
-        lock(
-                changes.locks().stream()
-                        .map(row -> new RowLocks.Key(RowLocks.Kind.ROW, table, row))
-                        .toList(),
-                whileWaiting);
+        List<RowLocks.Key> rows = rowKeys(table, changes.rowLocks());
+        List<RowLocks.Key> values = rowKeys(table, changes.valueLocks());
+        Set<RowLocks.Key> unneeded = new HashSet<>(provisional);
+        rows.forEach(unneeded::remove);
+        Set<RowLocks.Key> heldValues = new HashSet<>();
+        for (RowLocks.Key value : values) {
+            if (unneeded.remove(value)) {
+                heldValues.add(value);
+            }
+        }
+        release(unneeded);
+        provisional.addAll(lock(rows, () -> {
+            release(heldValues);
+            whileWaiting.run();
+        }));
+        provisional.addAll(lock(values, whileWaiting));
+    }
+
+    private static List<RowLocks.Key> rowKeys(String table, List<String> rows) {
+        return rows.stream()
+                .map(row -> new RowLocks.Key(RowLocks.Kind.ROW, table, row))
+                .toList();
+    }
+
+    /** Releases some of the provisional locks, and empties the set. */
+    private void release(Set<RowLocks.Key> keys) {
+        if (!keys.isEmpty()) {
+            provisional.removeAll(keys);
+            locked.removeAll(keys);
+            locks.unlock(this, keys);
+            keys.clear();
+        }
     }
 
     /**
@@ -259,8 +294,10 @@ public final class PendingWrites {
         undo.add(() -> unlockFrom(before));
     }
 
-    private void lock(List<RowLocks.Key> keys, Runnable whileWaiting) {
+    /** Returns the locks that the transaction did not have before. */
+    private List<RowLocks.Key> lock(List<RowLocks.Key> keys, Runnable whileWaiting) {
         noteLocks();
+        List<RowLocks.Key> taken = new ArrayList<>();
         Runnable waiting = () -> {
             giveUpTurn();
             whileWaiting.run();
@@ -268,12 +305,15 @@ public final class PendingWrites {
         for (RowLocks.Key key : keys) {
             if (locks.lock(this, key, waiting)) {
                 locked.add(key);
+                taken.add(key);
             }
         }
+        return taken;
     }
 
+    /** @param first past the end if its statement has released provisional locks since */
     private void unlockFrom(int first) {
-        List<RowLocks.Key> keys = locked.subList(first, locked.size());
+        List<RowLocks.Key> keys = locked.subList(Math.min(first, locked.size()), locked.size());
         if (!keys.isEmpty()) {
             keys.removeIf(kept::containsKey);
             locks.unlock(this, keys);
@@ -287,6 +327,7 @@ public final class PendingWrites {
      * @param present the table with the committed versions of these rows
      */
     public void add(WriteSet statement, TableView present, String verb, String tag) {
+        provisional = new HashSet<>();
         String name = statement.rules().descriptor().name();
         Table table = hasChanged(name)
                 ? Objects.requireNonNull(tables.get(name))

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableMoment;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rows that one statement deletes and inserts. Keys and unique values have to be unique when the statement ends. */
@@ -133,13 +133,16 @@ public final class WriteSet {
         return keys;
     }
 
-    /** What it has to lock: its rows, then the unique values that it depends on. */
-    List<String> locks() {
-        List<String> locks = new ArrayList<>();
-        keys().forEach(key -> locks.add(key.json()));
-        assumed.keySet().forEach(value -> locks.add(value.toString()));
-        owners().keySet().forEach(value -> locks.add(value.toString()));
-        return locks;
+    /** The rows that it has to lock. */
+    List<String> rowLocks() {
+        return keys().stream().map(Key::json).toList();
+    }
+
+    /** The unique values that it depends on, which it locks after its rows. */
+    List<String> valueLocks() {
+        return Stream.concat(assumed.keySet().stream(), owners().keySet().stream())
+                .map(UniqueValue::toString)
+                .toList();
     }
 
     /** The unique values that get another row, or none. */
