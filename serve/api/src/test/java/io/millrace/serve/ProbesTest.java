@@ -124,7 +124,7 @@ class ProbesTest {
     }
 
     @Test
-    void aServerIsNotHealthyWhileItsFirstSampleFails() throws Exception {
+    void aServerIsNotHealthyWhileItsSamplesFail() throws Exception {
         AtomicBoolean isFailing = new AtomicBoolean(true);
         project.isLoaded = true;
         start(OPTIONS, () -> {
@@ -137,6 +137,13 @@ class ProbesTest {
 
         isFailing.set(false);
         assertThat(health("status")).isEqualTo("ok");
+
+        isFailing.set(true);
+        Await.until("the last sample is too old", () -> health("status").equals("status outdated"));
+        assertThat(api.get("/ready").status()).isEqualTo(200);
+
+        isFailing.set(false);
+        Await.until("it is healthy again", () -> health("status").equals("ok"));
     }
 
     @ParameterizedTest

@@ -130,6 +130,7 @@ final class HealthRoutes {
         policyProblems().forEach(problem -> add(findings, "policy not valid", problem));
         VerifyControl verified = verifications.get();
         add(findings, "tables differ", verified == null ? null : verified.problem());
+        add(findings, "status outdated", outdatedStatus());
         add(findings, STARTING, troubled.isEmpty() ? startup(sample) : null);
         List<Warning> warnings = tables.all().stream()
                 .flatMap(table -> tables.staleness(table).stream()
@@ -140,6 +141,14 @@ final class HealthRoutes {
                 findings,
                 troubled,
                 warnings.isEmpty() || rights.of(context).mayReadAll() ? warnings : List.of());
+    }
+
+    /** A pipeline may have failed since the last sample. */
+    private @Nullable String outdatedStatus() {
+        Duration age = sampler.age();
+        return age.compareTo(HEALTH_GRACE) < 0
+                ? null
+                : "the status of the pipelines could not be read for " + age.toSeconds() + " s; see the server's log";
     }
 
     /** An incomplete sample lacks pipelines, and would pass for one without problems. */

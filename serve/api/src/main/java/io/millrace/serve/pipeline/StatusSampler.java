@@ -4,6 +4,7 @@ import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class StatusSampler implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final Map<String, PipelineHistory> histories = new ConcurrentHashMap<>();
     private volatile Sample newest = new Sample(0, 0, false, List.of(), Map.of());
+    private volatile long sampledNanos = System.nanoTime();
     private volatile CpuMeter cpuMeter = CpuMeter.NONE;
 
     // Guarded by this.
@@ -95,6 +97,11 @@ public final class StatusSampler implements AutoCloseable {
         return newest;
     }
 
+    /** The time since a sample last succeeded. */
+    public Duration age() {
+        return Duration.ofNanos(System.nanoTime() - sampledNanos);
+    }
+
     public Optional<PipelineView> pipeline(String name) {
         return newest().pipelines().stream()
                 .filter(view -> view.summary().name().equals(name))
@@ -135,6 +142,7 @@ public final class StatusSampler implements AutoCloseable {
         try {
             boolean isComplete = hasLoadedPipelines.getAsBoolean(); // first, since loading may end during the next call
             action.accept(pipelines.get(), isComplete);
+            sampledNanos = System.nanoTime();
             failing = false;
         } catch (RuntimeException e) {
             if (!failing) {
