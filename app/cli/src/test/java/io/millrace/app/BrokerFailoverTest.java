@@ -39,6 +39,8 @@ class BrokerFailoverTest {
             """;
 
     private static final int SHOPS = 5;
+    private static final Map<Integer, List<Integer>> ONE_LEADER_PER_NODE =
+            Map.of(0, List.of(0, 1, 2), 1, List.of(1, 2, 0), 2, List.of(2, 0, 1));
 
     @TempDir
     private Path folder;
@@ -54,7 +56,8 @@ class BrokerFailoverTest {
         try (KafkaCluster cluster = new KafkaCluster()) {
             String brokers = cluster.bootstrapServers();
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", brokers))) {
-                admin.createTopics(List.of(new NewTopic("orders", 3, (short) 3), new NewTopic("copies", 3, (short) 3)))
+                admin.createTopics(List.of(
+                                new NewTopic("orders", ONE_LEADER_PER_NODE), new NewTopic("copies", 3, (short) 3)))
                         .all()
                         .get();
             }
@@ -83,9 +86,15 @@ class BrokerFailoverTest {
                 cluster.kill(0);
                 cluster.kill(1);
                 send(producer);
-                RunningFolder.until("the outage is reported", () -> !isHealthy(up));
-                assertNoNegativeLag(up);
-                cluster.start(0, 1);
+                try {
+                    RunningFolder.until("both readers of orders are unhealthy", () -> up.get("/health")
+                            .path("pipelines")
+                            .findValuesAsText("name")
+                            .containsAll(List.of("shop", "shops")));
+                    assertNoNegativeLag(up);
+                } finally {
+                    cluster.start(0, 1); // closing the producer waits for its events
+                }
                 addNorthernShop(() -> {});
                 checkResults(up, producer, brokers);
                 RunningFolder.until("it is healthy again", () -> isHealthy(up));

@@ -156,7 +156,8 @@ final class KafkaCluster implements AutoCloseable {
                 .get();
         return admin.describeTopics(names).allTopicNames().get().values().stream()
                 .flatMap(topic -> topic.partitions().stream())
-                .allMatch(partition -> partition.isr().size() == NODES);
+                .allMatch(partition ->
+                        partition.isr().size() == partition.replicas().size());
     }
 
     @Override

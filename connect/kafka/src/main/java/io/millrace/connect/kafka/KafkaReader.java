@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
@@ -45,8 +47,8 @@ final class KafkaReader implements PolledReader {
     private final InitialEnds initialEnds;
     private final SplitMoves moves;
 
-    // Run state, of the reader's thread but for the consumer's wakeup.
-    private final Map<TopicPartition, PartitionSplit> splits = new HashMap<>();
+    // Run state. Only the reader's thread changes it.
+    private final Map<TopicPartition, PartitionSplit> splits = new ConcurrentHashMap<>();
     private volatile @Nullable Fetcher consumer;
     private volatile @Nullable String missingTopic;
     private volatile @Nullable EventDecoder ownDecoder;
@@ -204,9 +206,7 @@ final class KafkaReader implements PolledReader {
 
     /** Fetches or follows once; returns when the next round is due for a reader that is polled. */
     private long round(Session session) throws InterruptedException {
-        if (source.isClosed()) {
-            throw new InterruptedException("the source was closed");
-        }
+        source.requireReadable();
         List<PartitionSplit> found = discovery.find(session.own, retries);
         if (!found.isEmpty()) {
             addSplits(session.own, found, session.output);
@@ -478,6 +478,11 @@ final class KafkaReader implements PolledReader {
     /** From any thread. */
     boolean hasReachedInitialEnds() {
         return initialEnds.areReached();
+    }
+
+    /** The splits that it has not finished; none while it waits for a deleted topic. From any thread. */
+    Stream<PartitionSplit> activeSplits() {
+        return missingTopic == null ? splits.values().stream() : Stream.empty();
     }
 
     /** What is waited for; null if nothing is. From any thread. */

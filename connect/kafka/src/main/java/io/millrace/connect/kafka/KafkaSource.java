@@ -73,6 +73,7 @@ final class KafkaSource implements DecodingSource {
 
     private final @Nullable EventTraces traces;
     private final OpenTransactions transactions;
+    private final LeaderProbe leaders;
     private boolean isFollowing;
 
     /** Null unless it reads only some partitions. */
@@ -119,6 +120,12 @@ final class KafkaSource implements DecodingSource {
         this.traces = EventTraces.of(request.table().name());
         this.transactions =
                 new OpenTransactions(scan.properties(), request.table().name(), splitsByName.values());
+        this.leaders =
+                new LeaderProbe(scan.properties(), request.table().name(), this::activeSplits, this::pollReaders);
+    }
+
+    private List<PartitionSplit> activeSplits() {
+        return readers.stream().flatMap(KafkaReader::activeSplits).toList();
     }
 
     @Override
@@ -168,6 +175,9 @@ final class KafkaSource implements DecodingSource {
             List<PartitionSplit> mine =
                     assignment.take(i).stream().map(byPartition::get).toList();
             readers.add(new KafkaReader(this, mine, new Discovery(this, discovers, i, assignment)));
+        }
+        if (LocalLog.at(scan.properties().bootstrapServers()).isEmpty()) { // the embedded broker leads all partitions
+            leaders.start();
         }
         List<SourceReader> all = new ArrayList<>(readers);
         if (isFollowing) {
@@ -558,8 +568,12 @@ final class KafkaSource implements DecodingSource {
         return isFollowing;
     }
 
-    boolean isClosed() {
-        return closed;
+    /** Ends a reader if the source is closed, or has given up waiting for a partition. */
+    void requireReadable() throws InterruptedException {
+        if (closed) {
+            throw new InterruptedException("the source was closed");
+        }
+        leaders.throwIfFailed();
     }
 
     /** Positions that are new without an epoch: those of the group would point into a topic that is not there any more. */
@@ -613,6 +627,10 @@ final class KafkaSource implements DecodingSource {
 
     @Override
     public @Nullable String waitingFor() {
+        String unavailable = leaders.waitingFor();
+        if (unavailable != null) {
+            return unavailable;
+        }
         for (KafkaReader reader : readers) {
             String waitingFor = reader.waitingFor();
             if (waitingFor != null) {
@@ -660,6 +678,7 @@ final class KafkaSource implements DecodingSource {
         closed = true;
         transactions.close();
         readers.forEach(KafkaReader::wakeUp);
+        leaders.close();
         OriginalEvents events = originalEvents;
         if (events != null) {
             events.close();
