@@ -85,8 +85,11 @@ class UnchangedInputTest {
             long epochs = view.epochsCommitted();
 
             isBehind.set(true);
+            // A step that has already passed its check could still take the next point.
+            Await.until("it has seen that its table is behind", () -> looks.get() > 0);
             publish(2_000);
-            Await.until("it has looked several times", () -> looks.get() >= 3);
+            int looksBefore = looks.get();
+            Await.until("it has looked several times", () -> looks.get() >= looksBefore + 3);
             assertThat(view.epochsCommitted()).isEqualTo(epochs);
 
             isBehind.set(false);
