@@ -7,7 +7,7 @@ image:
 pipelines: {}
 # Dashboards by their name: --set-file dashboards.sales=shop/dashboards/sales.yaml.
 dashboards: {}
-# What millrace.yaml takes, such as {sync: true, set: {REGION: eu}}. Addresses and ports are the chart's.
+# What millrace.yaml takes, such as {allow-ddl: true, set: {REGION: eu}}. Addresses and ports are the chart's.
 settings: {}
 # For ${env:NAME} in the SQL, in the form that containers take.
 env: []

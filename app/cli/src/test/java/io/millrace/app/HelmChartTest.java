@@ -29,7 +29,7 @@ class HelmChartTest {
     private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
 
     private static final String EVERYTHING =
-            "--set=serve.replicas=2,serve.loginSecret=reader,keda.loginSecret=keda,settings.sync=true,"
+            "--set=serve.replicas=2,serve.loginSecret=reader,keda.loginSecret=keda,settings.allow-ddl=true,"
                     + "keda.consumers[0].deployment=mailer,keda.consumers[0].group=g,keda.consumers[0].topic=t,keda.consumers[0].min=0,"
                     + "serviceAccountName=shop,podLabels.team=sales,podAnnotations.owner=ops,podManagementPolicy=Parallel,"
                     + "createServiceAccount=true,commonLabels.tier=data,commonAnnotations.contact=ops,"

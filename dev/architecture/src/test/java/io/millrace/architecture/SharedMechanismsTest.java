@@ -111,6 +111,7 @@ class SharedMechanismsTest {
                         "LogCompactor", // compacts it
                         // These sync it.
                         "SegmentSync",
+                        "SyncedResponses",
                         "TransactionSync",
                         // These configure, start and stop the broker.
                         "BrokerSettings",

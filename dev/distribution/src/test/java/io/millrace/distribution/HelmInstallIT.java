@@ -44,7 +44,7 @@ class HelmInstallIT {
     private static final String UPGRADED = """
             image: {repository: registry.example.com/millrace, tag: "2", pullSecrets: [{name: pull}]}
             pipelines: {sales: SELECT 2, more: SELECT 3}
-            settings: {sync: true}
+            settings: {allow-ddl: true}
             env: [{name: A, value: b}]
             security: {secret: renewed, hosts: [shop.example.com]}
             broker: {address: "kafka:9092", loginSecret: login}

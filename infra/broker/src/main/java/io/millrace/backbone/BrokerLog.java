@@ -156,11 +156,6 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
     }
 
     @Override
-    public boolean syncsEveryWrite() {
-        return broker.config().getLong(BrokerSettings.FLUSH_INTERVAL_EVENTS) == 1;
-    }
-
-    @Override
     protected void syncStored(TopicPartition name, long end) throws IOException {
         kafka.cluster.Partition replica = replica(name);
         UnifiedLog log = replica == null ? null : logOf(replica);

@@ -2,7 +2,6 @@ package io.millrace.backbone;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -143,16 +142,6 @@ public record BrokerOptions(
                 newBrokerSettings,
                 outside,
                 onFailure);
-    }
-
-    /**
-     * Has events on the disk before anybody hears that they were taken, so that a power failure loses none; else it may take
-     * those of about the last second.
-     */
-    public BrokerOptions withSync() {
-        Map<String, String> settings = new HashMap<>(brokerSettings);
-        settings.put(BrokerSettings.FLUSH_INTERVAL_EVENTS, "1");
-        return withBrokerSettings(settings);
     }
 
     /** Lets other machines in, too. */

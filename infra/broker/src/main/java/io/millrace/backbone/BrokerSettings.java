@@ -17,9 +17,6 @@ import kafka.server.KafkaConfig;
 final class BrokerSettings {
     static final int NODE_ID = 1;
 
-    /** After how many events a log is brought to the disk before they are acknowledged. */
-    static final String FLUSH_INTERVAL_EVENTS = "log.flush.interval.messages";
-
     /** What the embedded broker decides itself: a caller that could change it would break it. */
     private static final Set<String> OURS = Set.of(
             "process.roles",

@@ -3,6 +3,7 @@ package io.millrace.backbone;
 import static io.millrace.backbone.BrokerException.Reason.BROKER_FAILED;
 import static io.millrace.backbone.BrokerException.Reason.DIRECTORY_DAMAGED;
 
+import kafka.server.KafkaApis;
 import io.millrace.base.Causes;
 import io.millrace.base.Threads;
 import io.millrace.kafka.LocalLog;
@@ -155,7 +156,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         synchronized (this) {
             shared = sharedServer;
             controller = new ControllerServer(sharedServer, KafkaRaftServer.configSchema(), stored._2());
-            broker = new BrokerServer(sharedServer);
+            broker = directory.isTemporary() ? new BrokerServer(sharedServer) : durableBroker(sharedServer);
         }
         if (!directory.isTemporary()) {
             gate.syncTransactions(new TransactionSync(broker, segments));
@@ -171,6 +172,21 @@ public final class EmbeddedBroker implements AutoCloseable {
         compactor = started;
         started.start();
         losses = ends.reportLosses();
+    }
+
+    /** A broker that acknowledges only what the disk has. A temporary log does not outlive a power failure anyway. */
+    private BrokerServer durableBroker(SharedServer sharedServer) {
+        return new BrokerServer(sharedServer) {
+            @Override
+            public void dataPlaneRequestProcessor_$eq(KafkaApis apis) {
+                super.dataPlaneRequestProcessor_$eq(SyncedResponses.around(apis, this, segments));
+            }
+
+            @Override
+            public String loggerName() {
+                return BrokerServer.class.getName();
+            }
+        };
     }
 
     /**
@@ -260,6 +276,10 @@ public final class EmbeddedBroker implements AutoCloseable {
             sharedLog = BrokerLog.share(broker, port(), directory.kafkaFolder(), gate, segments);
         }
         return sharedLog;
+    }
+
+    SegmentSync segments() {
+        return segments;
     }
 
     /** The port clients use. */

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the logs to the disk once a second; Kafka leaves that to replicas and the operating system, which takes half a minute. Kafka's own
+ * Flushes the logs once a second, which shortens their recovery and covers producers that ask for no acknowledgement. Kafka's own
  * {@code log.flush.interval.ms} would also flush the topics of served tables, four files each, although the commit log protects their rows.
  */
 final class LogFlusher {

@@ -1,6 +1,5 @@
 package io.millrace.backbone;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -9,7 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import kafka.server.BrokerServer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.server.partition.PartitionListener;
@@ -26,7 +24,7 @@ import org.apache.kafka.storage.internals.log.UnifiedLog;
  *   <li>the markers, before the coordinator forgets the transaction.
  * </ol>
  *
- * Kafka calls a partition's listeners before it acknowledges an append. Records outside transactions cause no sync. Thread-safe.
+ * Kafka calls a partition's listeners before it acknowledges an append. {@link SyncedResponses} covers records outside transactions. Thread-safe.
  */
 final class TransactionSync {
     private final BrokerServer broker;
@@ -94,13 +92,7 @@ final class TransactionSync {
     }
 
     private void sync(UnifiedLog log) {
-        try {
-            segments.sync(log, Long.MAX_VALUE);
-        } catch (IOException e) {
-            String message = log.topicPartition() + " cannot be synced";
-            broker.logDirFailureChannel().maybeAddOfflineLogDir(log.parentDir(), message, e);
-            throw new KafkaStorageException(message, e);
-        }
+        segments.syncOrFail(log, broker.logDirFailureChannel());
     }
 
     private final class Listener implements PartitionListener {

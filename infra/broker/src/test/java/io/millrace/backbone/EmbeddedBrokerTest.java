@@ -3,7 +3,7 @@ package io.millrace.backbone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.yammer.metrics.core.Timer;
+import org.apache.kafka.common.TopicPartition;
 import io.millrace.backbone.BrokerException.Reason;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,13 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,27 +47,18 @@ class EmbeddedBrokerTest {
         }
     }
 
-    /** Kafka counts how often it brings a log to the disk; by itself it does so once a second. */
+    /** Kafka's own flushes are off, so that they cannot stand in. */
     @Test
-    void takesEventsOnlyWhenTheDiskHasThem() throws Exception {
-        BrokerOptions options = BrokerOptions.onAnyPort();
-        String[] events = new String[50];
-        Arrays.fill(events, "paid");
-        for (boolean isSynced : new boolean[] {false, true}) {
-            try (EmbeddedBroker broker = EmbeddedBroker.start(isSynced ? options.withSync() : options)) {
-                Clients.send(broker.bootstrapServers(), "payments", "first");
-                long before = flushes();
-                Clients.send(broker.bootstrapServers(), "payments", events);
-                assertThat(flushes() - before >= events.length).isEqualTo(isSynced);
+    void syncsEachEventBeforeItIsAcknowledged(@TempDir Path data) throws Exception {
+        try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort()
+                .withDataDirectory(data)
+                .withBrokerSettings(Map.of("log.flush.interval.ms", "3600000")))) {
+            for (int events = 1; events <= 10; events++) {
+                Clients.send(broker.bootstrapServers(), "payments", "paid");
+                assertThat(broker.segments().syncedEnd(new TopicPartition("payments", 0)))
+                        .isEqualTo(events);
             }
         }
-    }
-
-    private static long flushes() {
-        return KafkaYammerMetrics.defaultRegistry().allMetrics().entrySet().stream()
-                .filter(metric -> metric.getKey().getName().equals("LogFlushRateAndTimeMs"))
-                .mapToLong(metric -> ((Timer) metric.getValue()).count())
-                .sum();
     }
 
     @Test

@@ -124,9 +124,6 @@ public abstract class LocalLog {
     /** The free space of {@link #folder}, as of a moment ago. */
     public abstract DiskSpace diskSpace();
 
-    /** Whether the broker acknowledges a record only when the disk has it. */
-    public abstract boolean syncsEveryWrite();
-
     /** Returns when no power failure takes the records of a partition before an offset. It may be interrupted. */
     public final void sync(TopicPartition partition, long end) throws IOException {
         LogOverlay attached = overlay;

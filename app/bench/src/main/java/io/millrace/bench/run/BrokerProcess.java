@@ -23,9 +23,7 @@ public final class BrokerProcess {
         long events = Long.parseLong(arguments[0]);
         EventSettings settings = EventSettings.defaults().withEventsPerSecond(Long.parseLong(arguments[1]));
         int partitions = Integer.parseInt(arguments[2]);
-        BrokerOptions options = BrokerOptions.onAnyPort();
-        try (EmbeddedBroker broker =
-                EmbeddedBroker.start(Boolean.parseBoolean(arguments[3]) ? options.withSync() : options)) {
+        try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort())) {
             try (Topics topics = Topics.of(broker)) {
                 topics.create(TopicSpec.of(TOPIC).withPartitions(partitions));
             }

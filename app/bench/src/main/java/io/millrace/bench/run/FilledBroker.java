@@ -28,19 +28,13 @@ public final class FilledBroker implements AutoCloseable {
 
     /** Starts a broker and waits until all events are in its topic. */
     public static FilledBroker start(long events, long eventsPerSecond, int partitions) throws IOException {
-        return start(events, eventsPerSecond, partitions, false);
-    }
-
-    /** @param isSynced whether it takes events only when the disk has them */
-    static FilledBroker start(long events, long eventsPerSecond, int partitions, boolean isSynced) throws IOException {
         Process process = ChildJvm.start(
                 BrokerProcess.class,
                 HEAP,
                 List.of(
                         String.valueOf(events),
                         String.valueOf(eventsPerSecond),
-                        String.valueOf(partitions),
-                        String.valueOf(isSynced)),
+                        String.valueOf(partitions)),
                 ProcessBuilder.Redirect.PIPE);
         BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));

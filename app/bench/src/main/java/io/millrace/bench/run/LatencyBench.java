@@ -35,7 +35,7 @@ public final class LatencyBench {
     /** @param listener gets each result as soon as it is there */
     public void run(Consumer<LatencyResult> listener) throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("millrace-bench");
-        try (FilledBroker broker = FilledBroker.start(0, 1, settings.workers(), settings.isSynced())) {
+        try (FilledBroker broker = FilledBroker.start(0, 1, settings.workers())) {
             String servers = broker.bootstrapServers();
             progress.accept("nothing in between ...");
             create(servers, "bare");
@@ -68,8 +68,7 @@ public final class LatencyBench {
                         LatencyRun.GUARANTEE,
                         settings.isExactlyOnce() ? "exactly-once" : "at-least-once"),
                 folder.resolve("plans").toString(),
-                settings.isExactlyOnce() ? folder.resolve("state").toString() : null,
-                settings.isSynced());
+                settings.isExactlyOnce() ? folder.resolve("state").toString() : null);
         LatencyProcess.plan(run);
         Path request = folder.resolve(engine.id() + ".json");
         Json.mapper().writeValue(request.toFile(), run);

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param variables the values that the SQL leaves open
  * @param stateFolder where the native engine keeps its state; null: nowhere
- * @param isSynced whether an epoch leaves only when its record is on the disk
  */
 record LatencyRun(
         LatencyQuery query,
@@ -17,16 +16,14 @@ record LatencyRun(
         int workers,
         Map<String, String> variables,
         String planCache,
-        @Nullable String stateFolder,
-        boolean isSynced) {
+        @Nullable String stateFolder) {
     /** What outlives the process; null if nothing does. */
     @Nullable
     StateSettings state() {
         if (stateFolder == null) {
             return null;
         }
-        StateSettings state = NativeJob.state(stateFolder, NativeJob.SNAPSHOT_MILLIS);
-        return isSynced ? state.withSync() : state;
+        return NativeJob.state(stateFolder, NativeJob.SNAPSHOT_MILLIS);
     }
 
     boolean isExactlyOnce() {

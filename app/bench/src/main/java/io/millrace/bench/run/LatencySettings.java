@@ -13,7 +13,6 @@ import java.util.List;
  * @param workers threads of the native engine; parallelism of Flink; partitions of the topics
  * @param isExactlyOnce whether results are written in transactions, with state that outlives the process, and read when they
  *     are committed
- * @param isSynced whether all is on the disk before it counts, so that a power failure would take nothing
  * @param heap largest heap of an engine's process
  * @param jvmOptions further options of these processes
  */
@@ -25,7 +24,6 @@ public record LatencySettings(
         int seconds,
         int workers,
         boolean isExactlyOnce,
-        boolean isSynced,
         String heap,
         List<String> jvmOptions) {
     public LatencySettings {

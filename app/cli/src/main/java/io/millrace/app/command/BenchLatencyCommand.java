@@ -59,12 +59,6 @@ final class BenchLatencyCommand implements Callable<Integer> {
             description = "Use durable state, write results in transactions, and read only committed results.")
     private boolean isExactlyOnce;
 
-    @Option(
-            names = "--sync",
-            description =
-                    "With --exactly-once: sync to disk like 'millrace up --sync', so that a power failure loses nothing.")
-    private boolean isSynced;
-
     @Mixin
     private BenchEngineOption compared = new BenchEngineOption();
 
@@ -77,9 +71,6 @@ final class BenchLatencyCommand implements Callable<Integer> {
             throw new MillraceException(
                     ErrorCode.USAGE, "--rate and --seconds must be at least 1, and --warm-up at least 0", null, null);
         }
-        if (isSynced && !isExactlyOnce) {
-            throw new MillraceException(ErrorCode.USAGE, "--sync goes with --exactly-once", null, null);
-        }
         Terminal terminal = new Terminal();
         LatencySettings settings = new LatencySettings(
                 query,
@@ -89,7 +80,6 @@ final class BenchLatencyCommand implements Callable<Integer> {
                 seconds,
                 options.workers(),
                 isExactlyOnce,
-                isSynced,
                 options.heap(),
                 options.jvmOptions());
         List<LatencyResult> all = new ArrayList<>();

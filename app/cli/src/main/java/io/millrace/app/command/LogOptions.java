@@ -78,6 +78,6 @@ final class LogOptions {
         return isGiven()
                 ? KafkaLog.external(address())
                 : KafkaLog.localOrEmbedded(
-                        dataDirectory == null ? BrokerFolder.of(folder) : dataDirectory, false, null, terminal);
+                        dataDirectory == null ? BrokerFolder.of(folder) : dataDirectory, null, terminal);
     }
 }

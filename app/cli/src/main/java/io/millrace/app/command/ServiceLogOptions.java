@@ -37,13 +37,6 @@ final class ServiceLogOptions {
     private @Nullable Path dataDirectory;
 
     @Option(
-            names = "--sync",
-            description =
-                    "Sync to disk before acknowledging events or delivering results, so that a power failure loses nothing."
-                            + " Default: it can lose the last second.")
-    private boolean isSynced;
-
-    @Option(
             names = "--outside-port",
             paramLabel = "PORT",
             defaultValue = "9093",
@@ -77,11 +70,6 @@ final class ServiceLogOptions {
         return dataDirectory == null ? BrokerFolder.of(project) : dataDirectory;
     }
 
-    /** Whether a power failure may take nothing. */
-    boolean isSynced() {
-        return isSynced;
-    }
-
     /** @param page where other machines reach the page and this machine, if they do; then they reach the broker, too */
     KafkaLog open(Path project, PageOptions page, Terminal terminal) {
         Optional<String> external = given();
@@ -91,7 +79,7 @@ final class ServiceLogOptions {
         Path data = data(project);
         Outside outside = page.outside(project, outsidePort);
         return dataDirectory == null && port == null
-                ? KafkaLog.localOrEmbedded(data, isSynced, outside, terminal)
-                : KafkaLog.embedded(data, port == null ? BrokerOptions.KAFKA_PORT : port, isSynced, outside, terminal);
+                ? KafkaLog.localOrEmbedded(data, outside, terminal)
+                : KafkaLog.embedded(data, port == null ? BrokerOptions.KAFKA_PORT : port, outside, terminal);
     }
 }

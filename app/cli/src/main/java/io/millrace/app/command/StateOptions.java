@@ -34,11 +34,6 @@ final class StateOptions {
     @Option(names = BEGIN_ANEW, description = "Discard the state in that folder first.")
     private boolean isAnew;
 
-    @Option(
-            names = "--sync",
-            description = "Sync to disk before delivering results, so that a power failure repeats none.")
-    private boolean isSynced;
-
     /** Fails if the options were given for something that has no state. */
     void refuseFor(String reason) {
         if (folder != null || isAnew) {
@@ -58,16 +53,13 @@ final class StateOptions {
             if (isAnew) {
                 throw new MillraceException(
                         ErrorCode.USAGE, BEGIN_ANEW + " needs --state DIR, whose state it discards", null, null);
-            } else if (isSynced) {
-                throw new MillraceException(
-                        ErrorCode.USAGE, "--sync needs --state DIR, whose state it keeps safe", null, null);
             }
             return null;
         }
         if (!RestartPolicy.of(script, runtime.traits()).resumes()) {
             refuseFor("all input of this one is bounded: it is read from the beginning each time");
         }
-        PipelineStates states = new PipelineStates(folder, new Addresses(log.address(), log.registry()), isSynced);
+        PipelineStates states = new PipelineStates(folder, new Addresses(log.address(), log.registry()), false);
         states.graftWith(runtime.grafts());
         boolean hasRun = !isAnew
                 && states.has(name, states.withAnyStoredPlan(name, script)); // then the native engine has all of it

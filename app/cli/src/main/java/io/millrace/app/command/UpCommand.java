@@ -511,7 +511,7 @@ final class UpCommand implements Callable<Integer> {
                 ownLog != null,
                 engine.engine(),
                 engine.workers(),
-                new PipelineStates(states, addresses, log.isSynced()),
+                new PipelineStates(states, addresses, false),
                 runFolders);
     }
 

@@ -111,14 +111,9 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
                 .map(CommitLog.class::cast);
     }
 
-    /** A writer for one start of a pipeline. */
+    /** A writer for one start of a pipeline, or for editable tables. Its commits never wait for the disk. */
     public LogWriter newWriter() {
-        return new LogWriter(this, log.syncsEveryWrite());
-    }
-
-    /** A writer for editable tables. Its commits have no inputs, and never wait for the disk; {@link #syncEdits} does. */
-    public LogWriter newEditWriter() {
-        return new LogWriter(this, false);
+        return new LogWriter(this);
     }
 
     /** Returns when no power failure takes the commits to editable tables so far. Callers that wait together share one flush. */

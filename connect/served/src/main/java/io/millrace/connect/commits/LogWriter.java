@@ -48,7 +48,6 @@ public final class LogWriter implements AutoCloseable {
     private static final Executor LATE = Threads.onDemand("millrace-late-commits", 2);
 
     private final CommitLog log;
-    private final boolean syncsEveryCommit;
     private final String id = EpochHeader.LOG_WRITER_PREFIX
             + ServedFormat.shortId(UUID.randomUUID().toString());
     private final List<ReservedTopic> topics = new CopyOnWriteArrayList<>();
@@ -73,9 +72,8 @@ public final class LogWriter implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Marker(byte[] key, byte[] value) {}
 
-    LogWriter(CommitLog log, boolean syncsEveryCommit) {
+    LogWriter(CommitLog log) {
         this.log = log;
-        this.syncsEveryCommit = syncsEveryCommit;
     }
 
     /** Identifies this writer in markers and headers. */
@@ -192,8 +190,8 @@ public final class LogWriter implements AutoCloseable {
         commit.chunks().forEach(chunk -> lastEpochs.put(chunk.topic().name(), epoch));
         cache(commit, contents);
         try {
-            publish(file, ends);
-        } catch (IOException | RuntimeException e) {
+            publish(ends);
+        } catch (RuntimeException e) {
             file.release();
             throw e;
         }
@@ -249,10 +247,7 @@ public final class LogWriter implements AutoCloseable {
         return new EpochHeader(id, epoch, System.currentTimeMillis(), counts);
     }
 
-    private void publish(CommitFile file, Map<ReservedTopic, long[]> ends) throws IOException {
-        if (syncsEveryCommit) {
-            file.sync();
-        }
+    private void publish(Map<ReservedTopic, long[]> ends) {
         Steps.done("commit appended");
         ends.forEach(ReservedTopic::publish);
         ends.keySet().forEach(topic -> log.readers().wake(topic.name()));

@@ -50,7 +50,7 @@ class CommitRecoveryTest {
     private byte[] writeFile(IntFunction<byte[]> records) throws Exception {
         MemoryLog memory = newLog();
         try (CommitLog log = CommitLog.open(memory)) {
-            List<LogWriter> writers = List.of(log.newWriter(), log.newWriter(), log.newEditWriter());
+            List<LogWriter> writers = List.of(log.newWriter(), log.newWriter(), log.newWriter());
             for (int epoch = 1; epoch <= 3; epoch++) {
                 FileAppend record = new FileAppend(memory.folder().resolve(EPOCH_LOG), epoch - 1, records.apply(epoch));
                 List<EpochInputs.Unsynced> inputs = List.of(

@@ -259,10 +259,5 @@ final class MemoryLog extends LocalLog {
     }
 
     @Override
-    public boolean syncsEveryWrite() {
-        return false;
-    }
-
-    @Override
     public void awaitWritable() {}
 }

@@ -37,9 +37,9 @@ public final class KafkaLog implements AutoCloseable {
         return new KafkaLog(bootstrapServers, null, null, null);
     }
 
-    /** A broker in this process that leaves it to the disk when it has what it took. */
+    /** A broker in this process that other machines cannot reach. */
     public static KafkaLog embedded(@Nullable Path dataDirectory, int port, Terminal terminal) {
-        return embedded(dataDirectory, port, false, null, terminal);
+        return embedded(dataDirectory, port, null, terminal);
     }
 
     /**
@@ -47,17 +47,13 @@ public final class KafkaLog implements AutoCloseable {
      *
      * @param dataDirectory where it keeps its log; null: in a temporary directory that goes with it
      * @param port preferred port; any free one if it is taken
-     * @param isSynced whether events are taken only when the disk has them
      * @param outside where other machines reach it; null: nowhere
      */
     public static KafkaLog embedded(
-            @Nullable Path dataDirectory, int port, boolean isSynced, @Nullable Outside outside, Terminal terminal) {
+            @Nullable Path dataDirectory, int port, @Nullable Outside outside, Terminal terminal) {
         BrokerOptions options = BrokerOptions.defaults().withPort(port).withAutoCreateTopics(true);
         if (dataDirectory != null) {
             options = options.withDataDirectory(dataDirectory);
-        }
-        if (isSynced) {
-            options = options.withSync();
         }
         if (outside != null) {
             options = options.withOutside(outside);
@@ -83,11 +79,11 @@ public final class KafkaLog implements AutoCloseable {
 
     /** The broker on the standard port of this machine if one listens there, else one in this process. */
     public static KafkaLog localOrEmbedded(
-            Path dataDirectory, boolean isSynced, @Nullable Outside outside, Terminal terminal) {
+            Path dataDirectory, @Nullable Outside outside, Terminal terminal) {
         if (listens(BrokerOptions.KAFKA_PORT)) {
             return external("localhost:" + BrokerOptions.KAFKA_PORT);
         }
-        KafkaLog log = embedded(dataDirectory, BrokerOptions.KAFKA_PORT, isSynced, outside, terminal);
+        KafkaLog log = embedded(dataDirectory, BrokerOptions.KAFKA_PORT, outside, terminal);
         terminal.say("No Kafka broker was found on port " + BrokerOptions.KAFKA_PORT + ". Started the embedded one on "
                 + log.bootstrapServers() + ", with its data in " + dataDirectory + ".");
         return log;

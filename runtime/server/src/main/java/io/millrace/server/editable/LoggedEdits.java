@@ -44,7 +44,7 @@ final class LoggedEdits {
         }
         Open known = open;
         Open own = known == null || known.writer().isReleased()
-                ? new Open(log, log.newEditWriter(), new HashMap<>())
+                ? new Open(log, log.newWriter(), new HashMap<>())
                 : known;
         open = own;
         Map<TableWriter, LoggedTable> tables = new HashMap<>();
