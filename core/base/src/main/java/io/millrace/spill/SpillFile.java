@@ -1,10 +1,11 @@
 package io.millrace.spill;
 
+import java.util.Set;
+import io.millrace.base.PooledFile;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file that never changes once it is written. It stays readable while somebody retains it, even if its directory entry is gone. An
- * interrupt does not close it, as it would a channel. Thread-safe.
+ * A file that never changes once it is written. It stays readable while somebody retains it, even if its folder is closed.
+ * Its descriptor is {@linkplain PooledFile pooled}. Thread-safe.
  */
 public final class SpillFile {
     /** What the names of such files begin with. */
@@ -24,19 +25,43 @@ public final class SpillFile {
     private static final int COPY_BYTES = 1 << 16;
 
     private final String name;
-    private volatile Path path;
     private final boolean ownsPath;
-    private final RandomAccessFile file;
+    private final PooledFile file;
     private final AtomicInteger references = new AtomicInteger(1);
     private volatile long size;
 
+    /** The files that need the directory that it is in; null if no folder deletes that. */
+    private @Nullable Set<SpillFile> siblings;
+
     /** @param ownsPath whether the last release deletes the path */
-    SpillFile(String name, Path path, String mode, boolean ownsPath) throws IOException {
+    SpillFile(String name, PooledFile file, long size, boolean ownsPath) {
         this.name = name;
-        this.path = path;
+        this.file = file;
+        this.size = size;
         this.ownsPath = ownsPath;
-        this.file = new RandomAccessFile(path.toFile(), mode);
-        this.size = file.length();
+    }
+
+    /** Makes it a member of a folder's files, and of no other, until it is released. */
+    synchronized SpillFile join(Set<SpillFile> files) {
+        leave();
+        if (references.get() > 0) {
+            siblings = files;
+            files.add(this);
+        }
+        return this;
+    }
+
+    private void leave() {
+        if (siblings != null) {
+            siblings.remove(this);
+        }
+    }
+
+    /** Its directory is about to be deleted. */
+    synchronized void pin() throws IOException {
+        if (references.get() > 0) {
+            file.pin(false);
+        }
     }
 
     /** Unique among all files of all processes, so that equal names mean equal bytes. */
@@ -50,12 +75,12 @@ public final class SpillFile {
 
     /** Where it may still be found, to be linked; {@link #copyTo} always works. */
     public Path path() {
-        return path;
+        return file.path();
     }
 
     /** Gives it another directory entry in place of its own. The old one stays, for a snapshot that is just linking it. */
     void relink(Path link) throws IOException {
-        path = Files.createLink(link, path);
+        file.relink(link);
     }
 
     public SpillFile retain() {
@@ -65,27 +90,30 @@ public final class SpillFile {
 
     public void release() {
         if (references.decrementAndGet() == 0) {
-            try {
-                file.close();
-                if (ownsPath) {
-                    Files.deleteIfExists(path);
-                }
-            } catch (IOException e) {
-                LOG.debug("{} could not be deleted.", path, e);
+            discard();
+        }
+    }
+
+    private synchronized void discard() {
+        leave();
+        try {
+            file.close();
+            if (ownsPath) {
+                Files.deleteIfExists(path());
             }
+        } catch (IOException e) {
+            LOG.debug("{} could not be deleted.", path(), e);
         }
     }
 
     synchronized void append(byte[] bytes, int length) throws IOException {
-        file.seek(size);
-        file.write(bytes, 0, length);
+        file.write(size, bytes, length);
         size += length;
     }
 
-    synchronized void read(long position, byte[] into, int length) {
+    void read(long position, byte[] into, int length) {
         try {
-            file.seek(position);
-            file.readFully(into, 0, length);
+            file.read(position, into, length);
         } catch (IOException e) {
             throw damaged("it cannot be read at byte " + position + ": " + e, e);
         }
@@ -106,6 +134,6 @@ public final class SpillFile {
                         "The spilled state in " + name + " is damaged: " + reason,
                         "Check the disk. Then restore a backup, rewind to a point before the file was written, or reset the pipeline.",
                         cause)
-                .with("path", path);
+                .with("path", path());
     }
 }

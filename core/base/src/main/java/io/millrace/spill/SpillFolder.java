@@ -1,5 +1,6 @@
 package io.millrace.spill;
 
+import io.millrace.base.PooledFile;
 import io.millrace.base.Backoff;
 import io.millrace.base.DiskSpace;
 import io.millrace.base.FileTrees;
@@ -46,6 +47,9 @@ public final class SpillFolder implements AutoCloseable {
     private volatile @Nullable String waitingFor;
     private volatile boolean isCancelled;
 
+    /** Those in its own directory that are retained. */
+    private final Set<SpillFile> files = ConcurrentHashMap.newKeySet();
+
     /** Writes a file; it leaves nothing behind if it fails. */
     interface Writing<T> {
         T write() throws IOException;
@@ -53,7 +57,8 @@ public final class SpillFolder implements AutoCloseable {
 
     /**
      * Makes it use a directory of its own, which is created when needed and deleted on close. Called before any file is made. Without
-     * that, files are in the temporary directory and have no names, so that a killed process leaves none.
+     * that, files are in the temporary directory and have no names, so that a killed process leaves none. That takes a descriptor
+     * for each, so they do keep their names once {@linkplain PooledFile#tryPin too many} are open.
      */
     public void moveTo(Path newDirectory) {
         Path absolute = newDirectory.toAbsolutePath().normalize();
@@ -89,20 +94,24 @@ public final class SpillFolder implements AutoCloseable {
     private SpillFile create(String name) throws IOException {
         Path own = directory;
         if (own != null) {
-            return new SpillFile(name, Files.createDirectories(own).resolve(name), "rw", true);
+            Path path = Files.createDirectories(own).resolve(name);
+            path = Files.exists(path) ? Files.createTempFile(own, name, "") : Files.createFile(path);
+            return new SpillFile(name, new PooledFile(path), 0, true).join(files);
         }
         Path temporary = temporaryDirectory();
         if (System.getProperty(TEMPORARY_PROPERTY) != null) {
             Files.createDirectories(temporary);
         }
         Path path = Files.createTempFile(temporary, "millrace-", ".cold");
-        SpillFile file = new SpillFile(name, path, "rw", true);
+        PooledFile file = new PooledFile(path);
         try {
-            Files.delete(path);
+            if (file.tryPin(true)) {
+                Files.delete(path);
+            }
         } catch (IOException e) {
             LOG.debug("{} is deleted when it is closed.", path, e);
         }
-        return file;
+        return new SpillFile(name, file, 0, true);
     }
 
     /** Where files go that have no folder. It avoids {@code /tmp}, which on Linux is often memory. */
@@ -119,18 +128,25 @@ public final class SpillFolder implements AutoCloseable {
     /** Opens a file of a snapshot without reading it. The snapshot may be deleted afterwards. */
     public SpillFile open(Path source) throws IOException {
         String name = source.getFileName().toString();
+        long size = Files.size(source);
         Path own = directory;
         if (own != null) {
             try {
                 Path link = Files.createLink(Files.createDirectories(own).resolve(name), source);
-                return new SpillFile(name, link, "r", true);
+                return new SpillFile(name, new PooledFile(link), size, true).join(files);
             } catch (NoSuchFileException e) {
                 throw e;
             } catch (FileSystemException | UnsupportedOperationException e) {
                 LOG.debug("{} cannot be linked, and is read where it is.", source, e);
             }
         }
-        return new SpillFile(name, source, "r", false);
+        PooledFile inPlace = new PooledFile(source);
+        if (inPlace.tryPin(false)) {
+            return new SpillFile(name, inPlace, size, false);
+        }
+        try (InputStream bytes = Files.newInputStream(source)) {
+            return copy(name, bytes);
+        }
     }
 
     /** Makes a file that is in this folder, which is about to be closed, belong to another one. */
@@ -140,6 +156,7 @@ public final class SpillFolder implements AutoCloseable {
         if (own != null && target != null && file.path().startsWith(own)) {
             try {
                 file.relink(Files.createDirectories(target).resolve(file.name()));
+                var unused = file.join(other.files);
             } catch (IOException | UnsupportedOperationException e) {
                 LOG.debug("{} cannot be linked, so snapshots copy it.", file.path(), e);
             }
@@ -204,6 +221,13 @@ public final class SpillFolder implements AutoCloseable {
         cancelWaiting();
         Path own = directory;
         if (own != null) {
+            for (SpillFile retained : files) {
+                try {
+                    retained.pin();
+                } catch (IOException e) {
+                    LOG.debug("{} cannot be kept open, so its next read fails.", retained.path(), e);
+                }
+            }
             IN_USE.remove(own);
             try {
                 FileTrees.delete(own);

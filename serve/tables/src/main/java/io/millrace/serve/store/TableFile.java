@@ -1,5 +1,6 @@
 package io.millrace.serve.store;
 
+import io.millrace.base.PooledFile;
 import io.millrace.base.FileTrees;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -7,10 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable file of a table, of which any few bytes can be read and checked. Thread-safe.
@@ -18,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * for each page: 1,024 bytes of content (fewer in the last), int CRC32C ^ salt ^ page number
  * </pre>
- *
- * <p>It uses {@link RandomAccessFile} because interrupting a reader would close a channel.
  */
 final class TableFile {
     static final int PAGE_BYTES = 1024;
@@ -27,36 +23,13 @@ final class TableFile {
     private static final int STORED_PAGE_BYTES = PAGE_BYTES + Integer.BYTES;
     private static final int PAGES_PER_TRANSFER = 64;
 
-    /** All named files of the process share these, so that large tables do not use up the file descriptors. */
-    private static final Handle[] SHARED =
-            Stream.generate(Handle::new).limit(128).toArray(Handle[]::new);
-
-    private static final AtomicInteger NEXT_HANDLE = new AtomicInteger();
-
     private final Path path;
     private final int salt;
     private final long length;
     private final Runnable onDamage;
-    private final Handle handle;
+    private final PooledFile file;
+    private final boolean isTemporary;
     private volatile boolean isDeleted;
-
-    /** Keeps open the file that used it last. */
-    private static final class Handle {
-        @Nullable
-        TableFile owner;
-
-        @Nullable
-        RandomAccessFile file;
-
-        void close() throws IOException {
-            RandomAccessFile open = file;
-            file = null;
-            owner = null;
-            if (open != null) {
-                open.close();
-            }
-        }
-    }
 
     /**
      * @param salt tells this file's pages from those of others
@@ -64,15 +37,16 @@ final class TableFile {
      * @param onDamage called when a read finds it changed or gone
      */
     TableFile(Path path, int salt, long length, Runnable onDamage) {
-        this(path, salt, length, onDamage, SHARED[Math.floorMod(NEXT_HANDLE.getAndIncrement(), SHARED.length)]);
+        this(path, salt, length, onDamage, false);
     }
 
-    private TableFile(Path path, int salt, long length, Runnable onDamage, Handle handle) {
+    private TableFile(Path path, int salt, long length, Runnable onDamage, boolean isTemporary) {
         this.path = path;
         this.salt = salt;
         this.length = length;
         this.onDamage = onDamage;
-        this.handle = handle;
+        this.file = new PooledFile(path);
+        this.isTemporary = isTemporary;
     }
 
     Path path() {
@@ -117,21 +91,10 @@ final class TableFile {
     }
 
     /** The bytes of the file as they are. */
-    @SuppressWarnings("ReferenceEquality")
     byte[] readUnchecked(long position, int count) {
         byte[] bytes = new byte[count];
         try {
-            synchronized (handle) {
-                RandomAccessFile file = handle.file;
-                if (file == null || handle.owner != this) {
-                    handle.close();
-                    file = new RandomAccessFile(path.toFile(), "r");
-                    handle.file = file;
-                    handle.owner = this;
-                }
-                file.seek(position);
-                file.readFully(bytes);
-            }
+            file.read(position, bytes, count);
             return bytes;
         } catch (IOException e) {
             if (!isDeleted && path.toFile().length() != length) {
@@ -154,21 +117,20 @@ final class TableFile {
         return (int) crc.getValue() ^ salt ^ (int) page;
     }
 
-    /** Gives up its descriptor. A file with a name is opened again by the next read. */
-    @SuppressWarnings("ReferenceEquality")
+    /** Gives up its descriptor. A temporary file is then gone; another is opened again by the next read. */
     void close() throws IOException {
-        synchronized (handle) {
-            if (handle.owner == this) {
-                handle.close();
-            }
+        file.close();
+        if (isTemporary) {
+            FileTrees.deleteQuietly(path);
         }
     }
 
     void delete() throws IOException {
-        synchronized (handle) {
-            isDeleted = true;
-            close();
+        isDeleted = true;
+        try {
             Files.deleteIfExists(path);
+        } finally {
+            file.close(); // last, so that no reader opens it again
         }
     }
 
@@ -184,15 +146,12 @@ final class TableFile {
         private long pages;
         private boolean isFinished;
 
-        /** @param isNamed false to remove its name at once and keep it open, so that a killed process leaves no file */
+        /** @param isNamed false to remove its name once it is written and keep it open, if descriptors allow, so that a killed process leaves no file */
         Writer(Path path, boolean isNamed, Runnable onDamage) throws IOException {
             this.path = path;
             this.isNamed = isNamed;
             this.onDamage = onDamage;
             this.file = new RandomAccessFile(path.toFile(), "rw");
-            if (!isNamed) {
-                FileTrees.deleteQuietly(path);
-            }
         }
 
         void put(byte[] bytes, int count) throws IOException {
@@ -231,14 +190,10 @@ final class TableFile {
             }
             file.write(buffer.array(), 0, buffer.position());
             long length = file.length();
-            TableFile written;
-            if (isNamed) {
-                file.close();
-                written = new TableFile(path, salt, length, onDamage);
-            } else {
-                written = new TableFile(path, salt, length, onDamage, new Handle());
-                written.handle.file = file;
-                written.handle.owner = written;
+            file.close();
+            TableFile written = new TableFile(path, salt, length, onDamage, !isNamed);
+            if (!isNamed && written.file.tryPin(false)) {
+                FileTrees.deleteQuietly(path);
             }
             isFinished = true;
             return written;
