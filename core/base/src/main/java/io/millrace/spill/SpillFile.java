@@ -1,6 +1,5 @@
 package io.millrace.spill;
 
-import java.util.Set;
 import io.millrace.base.PooledFile;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

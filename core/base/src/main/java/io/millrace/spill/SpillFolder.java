@@ -1,9 +1,9 @@
 package io.millrace.spill;
 
-import io.millrace.base.PooledFile;
 import io.millrace.base.Backoff;
 import io.millrace.base.DiskSpace;
 import io.millrace.base.FileTrees;
+import io.millrace.base.PooledFile;
 import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;

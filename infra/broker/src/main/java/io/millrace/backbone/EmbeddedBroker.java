@@ -3,7 +3,6 @@ package io.millrace.backbone;
 import static io.millrace.backbone.BrokerException.Reason.BROKER_FAILED;
 import static io.millrace.backbone.BrokerException.Reason.DIRECTORY_DAMAGED;
 
-import kafka.server.KafkaApis;
 import io.millrace.base.Causes;
 import io.millrace.base.Threads;
 import io.millrace.kafka.LocalLog;
@@ -24,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
+import kafka.server.KafkaApis;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import kafka.server.SharedServer;

@@ -1,15 +1,15 @@
 package io.millrace.backbone;
 
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
-import org.apache.kafka.common.errors.KafkaStorageException;
-import java.nio.file.Path;
 import io.millrace.base.AtomicFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 

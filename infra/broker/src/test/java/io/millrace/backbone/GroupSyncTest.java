@@ -36,7 +36,12 @@ class GroupSyncTest {
         assertThat(tasks).isEmpty();
         assertThat(events)
                 .containsExactly(
-                        "sync a", "first acknowledged", "sync a", "second acknowledged", "sync b", "third acknowledged");
+                        "sync a",
+                        "first acknowledged",
+                        "sync a",
+                        "second acknowledged",
+                        "sync b",
+                        "third acknowledged");
     }
 
     @Test

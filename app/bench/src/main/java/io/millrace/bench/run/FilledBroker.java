@@ -31,10 +31,7 @@ public final class FilledBroker implements AutoCloseable {
         Process process = ChildJvm.start(
                 BrokerProcess.class,
                 HEAP,
-                List.of(
-                        String.valueOf(events),
-                        String.valueOf(eventsPerSecond),
-                        String.valueOf(partitions)),
+                List.of(String.valueOf(events), String.valueOf(eventsPerSecond), String.valueOf(partitions)),
                 ProcessBuilder.Redirect.PIPE);
         BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));

@@ -78,8 +78,7 @@ public final class KafkaLog implements AutoCloseable {
     }
 
     /** The broker on the standard port of this machine if one listens there, else one in this process. */
-    public static KafkaLog localOrEmbedded(
-            Path dataDirectory, @Nullable Outside outside, Terminal terminal) {
+    public static KafkaLog localOrEmbedded(Path dataDirectory, @Nullable Outside outside, Terminal terminal) {
         if (listens(BrokerOptions.KAFKA_PORT)) {
             return external("localhost:" + BrokerOptions.KAFKA_PORT);
         }

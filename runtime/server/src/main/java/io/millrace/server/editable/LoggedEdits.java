@@ -43,9 +43,8 @@ final class LoggedEdits {
             return null;
         }
         Open known = open;
-        Open own = known == null || known.writer().isReleased()
-                ? new Open(log, log.newWriter(), new HashMap<>())
-                : known;
+        Open own =
+                known == null || known.writer().isReleased() ? new Open(log, log.newWriter(), new HashMap<>()) : known;
         open = own;
         Map<TableWriter, LoggedTable> tables = new HashMap<>();
         List<LogWriter.Part> parts = new ArrayList<>();

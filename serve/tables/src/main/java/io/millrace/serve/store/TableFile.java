@@ -1,7 +1,7 @@
 package io.millrace.serve.store;
 
-import io.millrace.base.PooledFile;
 import io.millrace.base.FileTrees;
+import io.millrace.base.PooledFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
