@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,12 @@ interface Catalog extends AutoCloseable {
 
     /** Waits until no other connection reads the stream's log; a finding if one still does. */
     List<Finding> awaitRelease() throws SQLException, InterruptedException;
+
+    /** Fails if the database's commits would wait for a reader of its log. Called before the log is read, and every second while it is. */
+    default void requireAsynchronous() throws SQLException {}
+
+    /** Waits until queries see the changes among these records. A copy that started earlier would have older rows than the log. */
+    default void awaitVisible(List<SourceRecord> records) throws SQLException, InterruptedException {}
 
     /** Why the changes after one of Debezium's offsets are lost; null if they are not, or if Debezium notices that itself. */
     @Nullable
@@ -142,7 +149,8 @@ interface Catalog extends AutoCloseable {
     boolean omitsValues();
 
     /** Fills in values that the log left out of a change, from the row as it is now. */
-    Completion complete(Struct source, ObjectNode key, ObjectNode row, List<String> columns) throws SQLException;
+    Completion complete(Struct source, ObjectNode key, ObjectNode row, List<String> columns)
+            throws SQLException, InterruptedException;
 
     /** For queries that are not about the catalog. */
     CatalogConnection connection();

@@ -74,7 +74,7 @@ final class DatabaseFeed implements Feed {
         } catch (MillraceException | InterruptedException e) {
             throw e;
         } catch (Exception e) {
-            throw explained(e);
+            throw explained(e, state.names != null);
         } finally {
             state.tables().forEach(StreamTable::release);
         }
@@ -112,12 +112,16 @@ final class DatabaseFeed implements Feed {
         }
     }
 
-    /** What trying again does not mend: a wrong password, a database that is not there. */
-    private static Exception explained(Exception e) {
+    /**
+     * A wrong password or a missing database is a mistake in the options, which trying again does not fix.
+     *
+     * @param hasWorked whether the stream has ever been let in. Then the database has changed, and its slot retains the log meanwhile
+     */
+    private static Exception explained(Exception e, boolean hasWorked) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SQLException refusal && isFinal(refusal.getSQLState())) {
+            if (cause instanceof SQLException refusal && isRefusal(refusal.getSQLState())) {
                 return new MillraceException(
-                        ErrorCode.OPTION,
+                        hasWorked ? ErrorCode.UNAVAILABLE : ErrorCode.OPTION,
                         "the database refuses: " + refusal.getMessage(),
                         "Check 'username', 'password' and 'database-name' of the table.",
                         e);
@@ -126,7 +130,7 @@ final class DatabaseFeed implements Feed {
         return e;
     }
 
-    private static boolean isFinal(@Nullable String state) {
+    private static boolean isRefusal(@Nullable String state) {
         return state != null && (state.startsWith(NOT_LET_IN) || state.startsWith(NO_DATABASE));
     }
 

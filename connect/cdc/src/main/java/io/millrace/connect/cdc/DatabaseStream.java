@@ -133,6 +133,7 @@ final class DatabaseStream implements AutoCloseable {
      */
     private void ping() throws SQLException {
         if (log != null && System.nanoTime() - pingDueNanos >= 0) {
+            catalog.requireAsynchronous();
             state.lag.setClock(catalog.clockMillis());
             pingDueNanos = System.nanoTime() + PING_INTERVAL_NANOS;
         }
@@ -170,6 +171,7 @@ final class DatabaseStream implements AutoCloseable {
         stopLog();
         state.storeNextOffset();
         state.write(false);
+        catalog.requireAsynchronous();
         checks.require(catalog.awaitRelease());
         String diverged = state.offset == null ? null : catalog.whyDiverged(state.offset);
         if (diverged != null) {
@@ -215,6 +217,7 @@ final class DatabaseStream implements AutoCloseable {
                 && System.nanoTime() - heardNanos > SILENCE_NANOS) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "the database has sent nothing for a minute");
         }
+        catalog.awaitVisible(records);
         running.router().applyUnread(running.reader().takeUnread());
         LogCursor cursor = running.cursor();
         for (SourceRecord record : records) {

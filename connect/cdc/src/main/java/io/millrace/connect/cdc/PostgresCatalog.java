@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
@@ -74,9 +75,11 @@ final class PostgresCatalog implements Catalog {
 
     private final Map<String, String> config;
     private final CatalogConnection connection;
+    private final SynchronousCommits commits;
     private @Nullable ReplicationSlot slot;
     private boolean isLogCompared;
     private boolean hasReplicated;
+    private long visibleTransaction;
 
     // As of the last refresh.
     private Row server = new Row(Map.of());
@@ -92,6 +95,7 @@ final class PostgresCatalog implements Catalog {
     PostgresCatalog(Map<String, String> config) throws SQLException {
         this.config = new HashMap<>(config);
         this.connection = connect(config);
+        this.commits = new SynchronousCommits(connection, this.config);
         connection.avoidJit();
     }
 
@@ -320,6 +324,26 @@ final class PostgresCatalog implements Catalog {
     }
 
     @Override
+    public void requireAsynchronous() throws SQLException {
+        commits.requireAsynchronous();
+    }
+
+    @Override
+    public void awaitVisible(List<SourceRecord> records) throws SQLException, InterruptedException {
+        if (commits.hasStandbys()) {
+            Set<Long> transactions = records.stream()
+                    .filter(record ->
+                            RecordKind.of(record) == RecordKind.ROW || RecordKind.of(record) == RecordKind.TRUNCATE)
+                    .flatMap(record -> Stream.ofNullable(
+                            ((Struct) record.value()).getStruct("source").getInt64("txId")))
+                    .collect(Collectors.toSet());
+            if (!transactions.isEmpty()) {
+                commits.awaitVisible(transactions);
+            }
+        }
+    }
+
+    @Override
     public @Nullable String whyLost(Map<String, Object> offset) {
         String ofSlot = slot().whyLost(offset);
         return ofSlot == null && lacksPublication() ? "its publication was dropped" : ofSlot;
@@ -483,10 +507,15 @@ final class PostgresCatalog implements Catalog {
 
     @Override
     public Completion complete(Struct source, ObjectNode key, ObjectNode row, List<String> columns)
-            throws SQLException {
+            throws SQLException, InterruptedException {
         Table table = tables.get(ChangeRecords.table(source));
         if (table == null) {
             return Completion.ROW_IS_GONE;
+        }
+        Long transaction = source.getInt64("txId");
+        if (transaction != null && transaction != visibleTransaction) {
+            commits.awaitVisible(List.of(transaction));
+            visibleTransaction = transaction;
         }
         List<String> conditions = new ArrayList<>();
         List<String> values = new ArrayList<>();
@@ -524,7 +553,6 @@ final class PostgresCatalog implements Catalog {
         if (current == null) {
             return Completion.ROW_IS_GONE;
         }
-        Long transaction = source.getInt64("txId");
         return transaction != null && transaction.intValue() == (int) current.number("xmin")
                 ? Completion.EXACT
                 : Completion.NEWER;

@@ -37,6 +37,10 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
     static final ConfigOption<Boolean> INFINITY =
             ConfigOptions.key("scan.infinity").booleanType().defaultValue(false);
 
+    /** The consent to a replication slot in a database that does not limit what it retains. */
+    static final ConfigOption<Boolean> UNLIMITED_WAL =
+            ConfigOptions.key("slot.unlimited-wal").booleanType().defaultValue(false);
+
     private static final ConfigOption<String> CHANGELOG = DatabaseOptions.text("changelog-mode");
     private static final ConfigOption<String> START =
             ConfigOptions.key("scan.startup.mode").stringType().defaultValue("initial");
@@ -63,6 +67,7 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
         config.put(SlotNames.SHARED, sharedSlot(options));
         config.put(SlotNames.IS_SLOT_GIVEN, Boolean.toString(isGiven(options, SLOT.key(), "debezium.slot.name")));
         config.put(SlotNames.IS_PUBLICATION_GIVEN, Boolean.toString(isGiven(options, "debezium.publication.name")));
+        config.put(ReplicationSlot.UNLIMITED, Boolean.toString(options.get(UNLIMITED_WAL)));
         config.put("slot.retry.delay.ms", "1000");
         config.put("snapshot.isolation.mode", "read_committed"); // a copy needs no snapshot of all tables
         config.put("slot.name", slot);

@@ -48,6 +48,13 @@ enum PostgresHost {
                 : "Set " + String.join(" and ", assignments) + " in " + settings + ", and restart the instance.";
     }
 
+    /** For a setting that needs no restart. */
+    String reload(String assignment) {
+        return this == SELF
+                ? "Run: ALTER SYSTEM SET " + assignment + "; SELECT pg_reload_conf();"
+                : "Set " + assignment + " in " + settings + ".";
+    }
+
     /** @param user quoted for SQL */
     String allowReplication(String user) {
         return switch (this) {

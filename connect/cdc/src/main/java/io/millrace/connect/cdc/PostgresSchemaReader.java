@@ -215,6 +215,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                         PostgresHost.of(connection).change(setting + " = " + (server.number("all_" + setting) + 10))));
             }
         }
+        findings.addAll(server.is("has_slot") ? List.of() : ReplicationSlot.checkLimit(connection, config));
+        findings.addAll(new SynchronousCommits(connection, config).check());
         findings.addAll(server.number("max_wal_senders") < 1 ? List.of() : catalog.checkReplication());
         return findings;
     }

@@ -49,6 +49,18 @@ final class ReplicationSlot implements AutoCloseable {
                    slot_name LIKE 'millrace\\_%' OR slot_name IN (SELECT pubname FROM pg_publication) AS is_ours,
             """ + hasSession("slot_name") + " AS has_session FROM pg_replication_slots s";
 
+    /** The setting of a stream whose tables accept a slot without a limit. */
+    static final String UNLIMITED = "millrace.slot.unlimited";
+
+    /** A server without {@code fsync} holds data that can be created again, as in a test. */
+    private static final String HAS_NO_LIMIT =
+            "SELECT current_setting('max_slot_wal_keep_size') = '-1' AND current_setting('fsync')::boolean AS has_no_limit";
+
+    /** The message does not wait for a synchronous standby. */
+    private static final String EMIT = """
+            SELECT set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'millrace', '') - '0/0' AS lsn
+            WHERE NOT pg_is_in_recovery()""";
+
     private static final String END = """
             SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END - '0/0' AS inserted,
                    CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0' AS written""";
@@ -138,7 +150,21 @@ final class ReplicationSlot implements AutoCloseable {
                     "replication slot " + name + " belongs to another database or plugin",
                     "Give the table another 'slot.name'. If nothing uses that slot, run: " + dropStatement(name)));
         }
-        return List.of();
+        return own == null || own.is("is_lost") ? checkLimit(connection, config) : List.of();
+    }
+
+    /** What keeps a slot from being created: while nothing reads it, it could fill the database's disk. */
+    static List<Finding> checkLimit(CatalogConnection connection, Map<String, String> config) throws SQLException {
+        if (Boolean.parseBoolean(config.get(UNLIMITED))
+                || !connection.only(HAS_NO_LIMIT).is("has_no_limit")) {
+            return List.of();
+        }
+        return List.of(Finding.inDatabase(
+                "max_slot_wal_keep_size sets no limit, so a replication slot can fill the database's disk while Millrace is stopped",
+                "Choose a size that the disk has room for. "
+                        + PostgresHost.of(connection).reload("max_slot_wal_keep_size = '10GB'")
+                        + " To accept the risk instead, give the server or its tables the option '"
+                        + PostgresConnector.UNLIMITED_WAL.key() + "' = 'true'."));
     }
 
     /** Waits until no other connection reads the slot; a finding if one still does. */
@@ -230,8 +256,7 @@ final class ReplicationSlot implements AutoCloseable {
     /** Commits a message; returns its position, or null if that is not possible. */
     private @Nullable Long emit() throws SQLException {
         try {
-            Row emitted = connection.first(
-                    "SELECT pg_logical_emit_message(true, 'millrace', '') - '0/0' AS lsn WHERE NOT pg_is_in_recovery()");
+            Row emitted = connection.first(EMIT);
             return emitted == null ? null : emitted.number("lsn");
         } catch (SQLException e) {
             if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
