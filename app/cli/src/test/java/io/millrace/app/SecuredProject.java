@@ -1,5 +1,7 @@
 package io.millrace.app;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
 import io.millrace.base.AtomicFile;
@@ -80,6 +82,27 @@ final class SecuredProject implements AutoCloseable {
         write("millrace.yaml", "dialect: postgres\n");
     }
 
+    void addReader(String name) throws IOException {
+        passwords.put(name, access.addUser(name, Role.READ, "127.0.0.1:" + outsidePort));
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    String run(String... arguments) throws Exception {
+        try (CommandProcess command = launch(Files.createTempDirectory(home, "command"), arguments)) {
+            int exitCode = command.process().waitFor();
+            assertThat(exitCode).as("%s%s", command.out(), command.err()).isZero();
+            return command.out();
+        }
+    }
+
+    /** {@code -Doracle.launcher} names the script of another build. */
+    private static CommandProcess launch(Path folder, String... arguments) throws IOException {
+        String launcher = System.getProperty("oracle.launcher");
+        return launcher == null
+                ? CommandProcess.start(folder, arguments)
+                : CommandProcess.launch(Path.of(launcher), folder, List.of(), Map.of(), arguments);
+    }
+
     void write(String name, String text) throws IOException {
         AtomicFile.write(folder.resolve(name), text);
     }
@@ -118,7 +141,7 @@ final class SecuredProject implements AutoCloseable {
 
     private CommandProcess start(List<String> arguments) throws IOException {
         arguments.addAll(List.of("--no-local-trust", "--secure=" + access.path(), "--jwt-secret=" + Signatures.SECRET));
-        CommandProcess process = CommandProcess.start(
+        CommandProcess process = launch(
                 Files.createDirectory(home.resolve("process-" + processes.size())), arguments.toArray(String[]::new));
         processes.add(process);
         return process;
