@@ -121,6 +121,18 @@ class LauncherTest {
     }
 
     @Test
+    void discardsTheJarsOfAnInterruptedBuild() throws Exception {
+        call("./millrace", "status");
+        Path jar = Files.createDirectories(checkout.resolve("app/cli/target")).resolve("millrace-1.jar");
+        Files.writeString(jar, "");
+        Files.writeString(checkout.resolve("app/target/built.began"), "");
+
+        assertThat(call("./millrace", "status")).startsWith("Building").endsWith("started\n0");
+        assertThat(jar).doesNotExist();
+        assertThat(call("./millrace", "status")).isEqualTo("started\n0");
+    }
+
+    @Test
     void startsWhatMavenHasBuilt() throws Exception {
         assertThat(call("./mvnw", "verify")).isEqualTo("0");
         assertThat(call("./millrace", "status")).isEqualTo("started\n0");
@@ -145,6 +157,27 @@ class LauncherTest {
                     .doesNotContain("NewSize")
                     .endsWith("Main up\n0");
         }
+    }
+
+    @Test
+    void theLimitOfAServiceOrItsSliceMakesTheHeapSmall() throws Exception {
+        Path groups = checkout.resolve("cgroup");
+        Path service = Files.createDirectories(groups.resolve("system.slice/millrace.service"));
+        Path own = Files.writeString(checkout.resolve("own-cgroup"), "0::/system.slice/millrace.service\n");
+        program(
+                "millrace",
+                Files.readString(ROOT.resolve("millrace"))
+                        .replace("/sys/fs/cgroup", groups.toString())
+                        .replace("/proc/self/cgroup", own.toString()));
+        call("./millrace", "status");
+        program("jdk/bin/java", "#!/bin/sh\necho \"$*\"\n");
+
+        Files.writeString(service.resolve("memory.max"), (1 << 30) + "\n");
+        assertThat(upWith("")).contains("-XX:MaxNewSize=64m ");
+
+        Files.writeString(service.resolve("memory.max"), "max\n");
+        Files.writeString(service.resolveSibling("memory.max"), (3 << 29) + "\n");
+        assertThat(upWith("")).contains("-XX:MaxNewSize=96m ");
     }
 
     @Test

@@ -111,23 +111,32 @@ final class ImageSystem {
                 "",
                 "[JavaOptions]",
                 "java-options=-Dmillrace.home=" + HOME));
-        addOptions(lines, app.resolve("program.jvmoptions"));
-        if (runtime.feature() >= NATIVE_ACCESS) {
-            addOptions(lines, app.resolve("program-24.jvmoptions"));
-        }
-        addOptions(lines, app.resolve("native.jvmoptions"));
-        addOptions(lines, app.resolve("linux.jvmoptions"));
+        javaOptions(app, runtime.feature()).forEach(option -> lines.add("java-options=" + option));
         files.add(new PackedFile("usr/bin/millrace", made.resolve("bin/millrace"), true));
         files.add(new PackedFile("usr/lib/libapplauncher.so", made.resolve("lib/libapplauncher.so"), true));
         files.add(new PackedFile(
                 "usr/lib/app/millrace.cfg", Files.write(launcher.resolve("millrace.cfg"), lines), false));
     }
 
-    private static void addOptions(List<String> lines, Path file) throws IOException {
-        for (String line : Files.readAllLines(file)) {
-            if (line.startsWith("-")) {
-                lines.add("java-options=" + line);
-            }
+    /** Those that the script {@code millrace} gives a server, as far as they can be fixed in advance. */
+    static List<String> javaOptions(Path app, int feature) throws IOException {
+        List<String> options = new ArrayList<>();
+        addOptions(options, app.resolve("program.jvmoptions"));
+        if (feature >= NATIVE_ACCESS) {
+            addOptions(options, app.resolve("program-24.jvmoptions"));
         }
+        addOptions(options, app.resolve("native.jvmoptions"));
+        // A fixed young generation would take all of a small heap, so it gets a fifth. Without the adaptive size policy
+        // it
+        // keeps its first size, so the heap starts at its maximum.
+        options.removeIf(option -> option.matches("-XX:(Max)?NewSize=.*"));
+        options.add("-XX:NewRatio=4");
+        options.add("-XX:InitialRAMPercentage=100");
+        addOptions(options, app.resolve("linux.jvmoptions"));
+        return options;
+    }
+
+    private static void addOptions(List<String> options, Path file) throws IOException {
+        Files.readAllLines(file).stream().filter(line -> line.startsWith("-")).forEach(options::add);
     }
 }
