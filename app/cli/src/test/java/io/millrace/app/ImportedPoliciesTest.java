@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.testkit.PostgresServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -93,10 +94,15 @@ class ImportedPoliciesTest {
             CLOSED.forEach((name, view) -> assertThat(report.lines())
                     .anyMatch(line -> line.startsWith("  " + name + " is closed") && line.contains(view.get(1))));
             assertThat(folder.resolve("views/rls_app.members.sql")).content().doesNotContain("password_hash");
-            assertThat(folder.resolve("access.sql"))
+            assertThat(folder.resolve("access.sql")).content().contains("CREATE ROLE analysts");
+            assertThat(folder.resolve("views/for_analysts.sql"))
                     .content()
-                    .contains("CREATE ROLE analysts", "for_analysts TO analysts", "for_all TO PUBLIC")
-                    .doesNotContain("for_nobody", "totals", "rls_");
+                    .contains("TO analysts;")
+                    .doesNotContain("POLICY");
+            assertThat(folder.resolve("views/for_all.sql")).content().contains("TO PUBLIC;");
+            for (String name : List.of("for_nobody", "totals", "rls_app.members")) {
+                assertThat(folder.resolve("views/" + name + ".sql")).content().doesNotContain("GRANT");
+            }
             CommandRun.succeed("check", folder.toString());
             try (RunningFolder up = new RunningFolder(folder, 0, "--jwt-secret", Signatures.SECRET)) {
                 compare(database, up);
@@ -112,30 +118,113 @@ class ImportedPoliciesTest {
     }
 
     @Test
-    void aLaterImportProtectsItsViewsAndLeavesTheDefaultAlone() throws Exception {
+    void aLaterRestrictionClosesAViewUntilItIsImportedAlsoThroughARestart() throws Exception {
+        String jwt = "--jwt-secret=" + Signatures.SECRET;
         try (PostgresServer database = PostgresServer.start("wal_level=logical")) {
-            database.execute(DATABASE
-                    + view("all_plans", "TABLE plans")
-                    + view("all_notes", "TABLE notes")
-                    + view("hidden", "TABLE locked"));
+            database.execute(
+                    DATABASE + view("all_docs", "TABLE docs") + "GRANT SELECT ON docs, all_docs TO authenticated");
+            init(database);
+            try (RunningFolder up = new RunningFolder(folder, 0, jwt)) {
+                awaitIds(up, "all_docs", "ann", "ids 1 4");
+                database.execute("DROP POLICY drafts ON docs; CREATE POLICY few ON docs AS RESTRICTIVE USING (id < 3)");
+                RunningFolder.until("it is closed", () -> isClosed(up, "all_docs"));
+            }
+            database.execute("ALTER ROLE reading NOLOGIN");
+            try (RunningFolder up = new RunningFolder(folder, 0, jwt)) {
+                RunningFolder.until(
+                        "it is served", () -> up.text("/api/tables/all_docs").contains("bob"));
+                assertThat(isClosed(up, "all_docs")).isTrue();
+
+                database.execute("ALTER ROLE reading LOGIN");
+                assertThat(CommandRun.succeed("import", folder.toString())).contains("other rights on view all_docs");
+                awaitIds(up, "all_docs", "ann", "ids 1 2");
+            }
+        }
+    }
+
+    /** Such an import wrote its grants into access.sql, and gave everything to PUBLIC if the database had none. */
+    @Test
+    void aViewWhoseRightsWereNotRecordedIsClosedUntilItIsImportedAgain() throws Exception {
+        try (PostgresServer database = PostgresServer.start("wal_level=logical")) {
+            database.execute(DATABASE + view("all_docs", "TABLE docs") + view("private_docs", "TABLE docs")
+                    + "GRANT SELECT ON docs, all_docs TO authenticated");
+            init(database);
+            for (String name : List.of("all_docs", "private_docs")) {
+                Path file = folder.resolve("views/" + name + ".sql");
+                Files.writeString(file, Files.readString(file).replaceFirst(", rights \\[.*?]", ""));
+                Files.writeString(
+                        folder.resolve("access.sql"),
+                        "GRANT SELECT ON " + name + " TO PUBLIC;\n",
+                        StandardOpenOption.APPEND);
+            }
+            try (RunningFolder up = new RunningFolder(folder, 0, "--jwt-secret", Signatures.SECRET)) {
+                RunningFolder.until(
+                        "it is served", () -> up.text("/api/tables/all_docs").contains("bob"));
+                assertThat(up.text(path("all_docs", "ann"))).contains("not_allowed");
+
+                CommandRun.succeed("import", folder.toString());
+                awaitIds(up, "all_docs", "ann", "ids 1 4");
+                assertThat(isClosed(up, "private_docs")).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void theImportSaysWhyARoleOrAViewIsLeftOut() throws Exception {
+        try (PostgresServer database = PostgresServer.start("wal_level=logical", "timezone=UTC", "app.region=eu")) {
+            database.execute("""
+                    CREATE ROLE east; ALTER ROLE east SET timezone = 'Asia/Tokyo'; CREATE ROLE same; ALTER ROLE same SET timezone = 'Etc/UTC';
+                    ALTER ROLE east SET DateStyle = 'German'; ALTER ROLE same SET DateStyle = 'DMY'; ALTER ROLE same SET bytea_output = escape;
+                    CREATE DOMAIN day AS date; CREATE TABLE files (id int PRIMARY KEY, made day, body bytea); GRANT SELECT ON files TO east, same;
+                    CREATE ROLE narrow; CREATE ROLE outside LOGIN; REVOKE CONNECT ON DATABASE postgres FROM PUBLIC;
+                    CREATE TABLE sales (id int PRIMARY KEY, sold timestamptz, region text); CREATE TABLE local (id int PRIMARY KEY, region text);
+                    ALTER TABLE local ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON local USING (region = current_setting('app.region'));
+                    GRANT SELECT ON sales, local TO east, same, outside; GRANT SELECT (id) ON sales TO narrow;
+                    CREATE FUNCTION pick(n int) RETURNS int LANGUAGE plpgsql AS 'BEGIN EXECUTE ''SELECT 1''; RETURN n; END';
+                    ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC;
+                    """ + view("days", "SELECT sold::date FROM sales") + view("ids", "SELECT id FROM sales")
+                    + view("whole", "SELECT id, s IS NULL AS is_empty FROM sales s") + view("nearby", "TABLE local")
+                    + view("labels", "SELECT 'of ' || made AS label FROM files")
+                    + view("bodies", "SELECT body::text FROM files")
+                    + view("picked", "SELECT pick(id) FROM sales"));
             String url = "postgresql://postgres@127.0.0.1:" + database.port() + "/postgres";
-            CommandRun.succeed("init", folder.toString(), "--from", url, "--views");
-            Path access = folder.resolve("access.sql");
-            assertThat(access)
-                    .content()
-                    .contains("REVOKE SELECT ON TABLES FROM PUBLIC", "ON all_plans TO PUBLIC", "ON all_notes TO PUBLIC")
-                    .doesNotContain("hidden");
-            Files.delete(access);
-            database.execute(view("more", "TABLE notes") + "GRANT SELECT ON more TO analysts");
+            Files.writeString(folder.resolve("pick.sql"), "CREATE FUNCTION pick(n int) RETURNS int RETURN n;");
+            CommandRun.succeed("init", folder.toString(), "--from", url);
 
             assertThat(CommandRun.succeed("import", folder.toString(), "--views"))
-                    .contains("more has the policies of notes");
-            assertThat(access)
-                    .content()
-                    .contains("REVOKE SELECT ON more FROM PUBLIC", "GRANT SELECT ON more TO analysts")
-                    .doesNotContain("DEFAULT");
-            CommandRun.succeed("check", folder.toString());
+                    .contains("Role east has another time zone than UTC, so it is not granted days")
+                    .contains(
+                            "Role same has a default for the setting app.region, which a policy reads, so it is not granted nearby")
+                    .contains("Role east does not have the usual datestyle, so it is not granted labels")
+                    .contains("picked is closed to all but operators: It calls pick, which runs dynamic SQL");
+            assertThat(folder.resolve("views/days.sql")).content().contains("TO same;");
+            assertThat(folder.resolve("views/labels.sql")).content().contains("TO same;");
+            assertThat(folder.resolve("views/bodies.sql")).content().contains("TO east;");
+            assertThat(folder.resolve("views/ids.sql")).content().contains("TO east, narrow, same;");
+            assertThat(folder.resolve("views/whole.sql")).content().contains("TO same;");
         }
+    }
+
+    private void init(PostgresServer database) throws Exception {
+        database.execute("CREATE ROLE reading LOGIN SUPERUSER; GRANT USAGE ON SCHEMA app, auth TO authenticated");
+        String url = "postgresql://reading@127.0.0.1:" + database.port() + "/postgres";
+        CommandRun.succeed("init", folder.toString(), "--from", url, "--views");
+    }
+
+    private static boolean isClosed(RunningFolder up, String view) throws Exception {
+        return up.text(path(view, "ann")).contains("not_allowed");
+    }
+
+    private static void awaitIds(RunningFolder up, String view, String user, String expected) throws Exception {
+        RunningFolder.until(
+                user + " has the " + expected + " of " + view,
+                () -> expected.equals(up.get(path(view, user))
+                        .path("rows")
+                        .valueStream()
+                        .map(row -> row.path("id"))
+                        .map(JsonNode::asText)
+                        .sorted()
+                        .collect(Collectors.joining(" ", "ids ", ""))));
     }
 
     private static String path(String view, String user) throws Exception {
@@ -152,15 +241,7 @@ class ImportedPoliciesTest {
                         .filter(line -> line.startsWith("ids "))
                         .findFirst()
                         .orElseThrow();
-                RunningFolder.until(
-                        user + " has the " + expected + " of " + view,
-                        () -> expected.equals(up.get(path(view, user))
-                                .path("rows")
-                                .valueStream()
-                                .map(row -> row.path("id"))
-                                .map(JsonNode::asText)
-                                .sorted()
-                                .collect(Collectors.joining(" ", "ids ", ""))));
+                awaitIds(up, view, user, expected);
             }
         }
     }

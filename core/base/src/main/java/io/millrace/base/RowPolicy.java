@@ -1,6 +1,7 @@
 package io.millrace.base;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
@@ -31,15 +32,23 @@ public record RowPolicy(
      * Expressions in PostgreSQL's dialect.
      *
      * @param check that of {@code WITH CHECK}, which only the catalog shows; empty if there is none
+     * @param zone the time zone in which they are evaluated; null for UTC
      */
-    public record Condition(String using, SearchPath path, boolean selectOnly, String check) {
+    public record Condition(
+            String using,
+            SearchPath path,
+            boolean selectOnly,
+            String check,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String zone) {
         public Condition {
             Objects.requireNonNull(using);
             Objects.requireNonNull(path);
         }
 
         public static Condition of(String using) {
-            return new Condition(using, SearchPath.DEFAULT, true, "");
+            return new Condition(using, SearchPath.DEFAULT, true, "", null);
         }
     }
 
@@ -106,12 +115,17 @@ public record RowPolicy(
 
     /** With the search path of its statement. */
     public RowPolicy in(SearchPath path) {
+        return in(path, null);
+    }
+
+    /** With the search path and the time zone of its statement. */
+    public RowPolicy in(SearchPath path, @Nullable String zone) {
         return new RowPolicy(
                 name,
                 restrictive,
                 roles,
                 members,
-                new Condition(condition.using, path, condition.selectOnly, condition.check),
+                new Condition(condition.using, path, condition.selectOnly, condition.check, zone),
                 anyOf);
     }
 }

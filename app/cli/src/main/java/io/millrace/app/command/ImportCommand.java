@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "import",
         description =
-                "Store the tables that a project imports from its databases, and take over the views that have changed there.",
+                "Store the tables that a project imports from its databases, and take over the views and rights that have changed there.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
@@ -62,7 +62,7 @@ final class ImportCommand implements Callable<Integer> {
             for (ForeignServer server : servers) {
                 try (SchemaSource.Inspector database = server.connect(runtime)) {
                     isReady &= new SchemaImport(server, database, withViews, ViewImport.isFollowed(catalog, server))
-                            .write(options, runtime, false);
+                            .write(options, runtime);
                 }
             }
             return isReady ? ExitCode.OK : ExitCode.SOFTWARE;

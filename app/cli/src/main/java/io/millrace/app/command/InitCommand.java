@@ -114,7 +114,7 @@ final class InitCommand implements Callable<Integer> {
             System.out.println(folder.resolve(DATABASE).normalize());
             SchemaImport.write(folder, AccessFile.PATH, AccessFile.CLOSED);
             System.out.println(folder.resolve(AccessFile.PATH).normalize());
-            boolean isReady = found.write(ProjectOptions.of(folder), runtime, true);
+            boolean isReady = found.write(ProjectOptions.of(folder), runtime);
             System.err.println(
                     "\nNext, " + (withViews ? "" : "write a CREATE MATERIALIZED VIEW into a file of that folder, and ")
                             + "run 'millrace up' there"

@@ -20,8 +20,11 @@ import io.millrace.data.MillraceException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,7 +66,7 @@ final class SchemaImport {
     }
 
     /** Returns whether the server's settings let its log be read. */
-    boolean write(ProjectOptions project, PipelineRuntime runtime, boolean isNewProject) {
+    boolean write(ProjectOptions project, PipelineRuntime runtime) {
         String before = SchemaFile.stored(project.folder(), server);
         String text = SchemaFile.text(server, schema, runtime.plannerOptions());
         write(project.folder(), server.file(), text);
@@ -78,12 +81,12 @@ final class SchemaImport {
         if (!before.isEmpty()) {
             SchemaFile.changes(before, text).forEach(change -> System.out.println("  " + change));
         }
-        describeRowSecurity(isNewProject);
+        describeRowSecurity();
         if (views != null) {
             ViewImport.Found found = new ViewImport.Found(schema, views, access);
             writeViews(
                     project.folder(),
-                    ViewImport.of(server, found, project.open(runtime).project(), isNewProject, bringsViews),
+                    ViewImport.of(server, found, project.open(runtime).project(), bringsViews),
                     views.zone());
         }
         list("Note", ofServer.stream().filter(problem -> !problem.isError()));
@@ -92,7 +95,7 @@ final class SchemaImport {
         return ofServer.stream().noneMatch(Problem::isError);
     }
 
-    private void describeRowSecurity(boolean isNewProject) {
+    private void describeRowSecurity() {
         List<String> secured = access.relations().stream()
                 .filter(each -> each.policies() != null
                         && schema.tables().stream()
@@ -103,10 +106,7 @@ final class SchemaImport {
         if (!secured.isEmpty()) {
             System.out.println("  With row-level security in the database: " + String.join(", ", secured) + ".");
             System.out.println(
-                    "  Their copies have all rows, and so has a view that you write, until you give it a policy. "
-                            + (isNewProject
-                                    ? AccessFile.PATH + " grants the copies to nobody."
-                                    : "Unless the project is closed by default, REVOKE SELECT on them FROM PUBLIC."));
+                    "  Their copies have all rows, and so has a view that you write, until you give it a policy. The copies are granted to nobody.");
         }
     }
 
@@ -116,11 +116,15 @@ final class SchemaImport {
     }
 
     private void writeViews(Path folder, ViewImport.Result result, String zone) {
-        // First, so that a running server never has a view without its rights.
-        if (!result.access().isEmpty()) {
-            write(folder, AccessFile.PATH, read(folder.resolve(AccessFile.PATH)) + result.access());
+        // First, so that a running server knows the roles of its views.
+        if (result.access() != null) {
+            write(folder, AccessFile.PATH, result.access());
         }
-        result.files().forEach((path, text) -> write(folder, path, text));
+        // A view's stamp opens it, so the inputs of its policies come before it.
+        result.files().keySet().stream()
+                .sorted(Comparator.comparing(path -> !ViewImport.isInputOfPolicies(path)))
+                .forEach(path -> write(
+                        folder, path, Objects.requireNonNull(result.files().get(path))));
         result.updates().forEach(System.out::println);
         if (bringsViews || result.views() + result.skipped().size() > 0) {
             System.out.println(folder.resolve("views").normalize() + ": " + result.views() + " of "
@@ -142,6 +146,7 @@ final class SchemaImport {
         result.closed()
                 .forEach((view, reason) ->
                         System.out.println("  " + view + " is closed to all but operators: " + reason));
+        describeReaders(result);
         result.skipped().forEach((view, reason) -> System.out.println("  " + view + " cannot run: " + reason));
         result.missing()
                 .forEach((function, callers) ->
@@ -161,11 +166,17 @@ final class SchemaImport {
         }
     }
 
-    private static String read(Path file) {
-        try {
-            return Files.exists(file) ? Files.readString(file) : "";
-        } catch (IOException e) {
-            throw new MillraceException(ErrorCode.IO, "'" + file + "' cannot be read: " + e, null, e);
+    private static void describeReaders(ViewImport.Result result) {
+        result.excluded()
+                .forEach((reason, views) ->
+                        System.out.println("  Role " + reason + ", so it is not granted " + String.join(", ", views)));
+        List<String> unread = result.readers().entrySet().stream()
+                .filter(each -> each.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!unread.isEmpty()) {
+            System.out.println("  No role gets " + String.join(", ", unread)
+                    + " from the database. To let a login read one, grant it in " + AccessFile.PATH + ".");
         }
     }
 

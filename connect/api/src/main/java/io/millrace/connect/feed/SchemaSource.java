@@ -33,7 +33,7 @@ public interface SchemaSource {
             return views();
         }
 
-        /** Its grants and row policies. */
+        /** Its roles, grants and row policies. */
         default ForeignAccess access() {
             return ForeignAccess.NONE;
         }

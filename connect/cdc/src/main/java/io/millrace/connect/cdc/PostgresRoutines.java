@@ -1,16 +1,16 @@
 package io.millrace.connect.cdc;
 
+import io.millrace.base.SearchPath;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.connect.feed.ForeignSchema;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Reads the functions and settings that the views of a PostgreSQL database can use. */
+/** Reads the functions that the views of a PostgreSQL database can use. */
 final class PostgresRoutines {
     /** The settings that are left out only tune how PostgreSQL computes a result. A composite result is described by its fields. */
     private static final String FUNCTIONS = """
@@ -27,6 +27,7 @@ final class PostgresRoutines {
                  ELSE split_part(s, '=', 1) || '=' || quote_literal(substr(s, strpos(s, '=') + 1)) END, '')
                FROM unnest(p.proconfig) s
                WHERE s !~ '^(enable_|jit|plan_cache_mode|work_mem|.*_(cost|timeout|collapse_limit)=|max_parallel|client_min)') AS settings,
+              l.lanname = 'sql' AND p.prosrc <> '' AND NOT EXISTS (SELECT FROM unnest(p.proconfig) s WHERE s LIKE 'search\\_path=%') AS takes_path,
               CASE WHEN l.lanname = 'sql' AND p.prosrc = '' THEN pg_get_functiondef(p.oid) END AS statement
             FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace JOIN pg_language l ON l.oid = p.prolang
               JOIN pg_type r ON r.oid = p.prorettype
@@ -34,36 +35,24 @@ final class PostgresRoutines {
               AND p.oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_proc'::regclass AND deptype = 'e')
             ORDER BY 2, 3, oidvectortypes(p.proargtypes)""";
 
-    /** Those of the role come last, since they win. */
-    private static final String SETTINGS = """
-            SELECT lower(split_part(setting, '=', 1)) AS name, substr(setting, strpos(setting, '=') + 1) AS value
-            FROM pg_db_role_setting s, unnest(s.setconfig) setting
-            WHERE s.setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
-              AND s.setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = session_user))
-              AND strpos(split_part(setting, '=', 1), '.') > 0
-            ORDER BY s.setrole <> 0, s.setdatabase <> 0""";
-
     private static final Pattern CALL = Pattern.compile("\"?([\\w$]+)\"?\\s*\\(");
     private static final String ATOMIC = "\nBEGIN ATOMIC\n";
     private static final String RETURN = "\nRETURN ";
 
     private PostgresRoutines() {}
 
-    static List<ForeignSchema.Routine> read(CatalogConnection connection) throws SQLException {
+    /** @param sessionPath the {@code search_path} of the database's sessions */
+    static List<ForeignSchema.Routine> read(CatalogConnection connection, String sessionPath) throws SQLException {
         List<Row> all = connection.rows(FUNCTIONS);
         Map<String, List<Row>> byName = all.stream()
                 .collect(Collectors.groupingBy(row -> row.text("name").toLowerCase(Locale.ROOT)));
-        return all.stream().map(function -> routine(function, byName)).toList();
-    }
-
-    static Map<String, String> settings(CatalogConnection connection) throws SQLException {
-        Map<String, String> settings = new TreeMap<>();
-        connection.rows(SETTINGS).forEach(row -> settings.put(row.text("name"), row.text("value")));
-        return settings;
+        return all.stream()
+                .map(function -> routine(function, byName, SearchPath.parse(sessionPath)))
+                .toList();
     }
 
     /** PostgreSQL does not record what a quoted body calls, so that goes by name. */
-    private static ForeignSchema.Routine routine(Row function, Map<String, List<Row>> byName) {
+    private static ForeignSchema.Routine routine(Row function, Map<String, List<Row>> byName, SearchPath sessionPath) {
         String language = function.is("is_aggregate")
                 ? "a user-defined aggregate"
                 : function.text("language").equals("sql")
@@ -81,12 +70,20 @@ final class PostgresRoutines {
                 function.text("oid"),
                 function.text("schema"),
                 function.text("name"),
-                head(function),
+                head(function) + (function.is("takes_path") ? setting(sessionPath) : ""),
                 body,
                 language,
                 PostgresTables.names(function.text("types")),
                 function.is("proretset") || function.has("fields"),
                 calls);
+    }
+
+    private static String setting(SearchPath path) {
+        return path.equals(SearchPath.DEFAULT)
+                ? ""
+                : path.schemas().stream()
+                        .map(Publication::quoted)
+                        .collect(Collectors.joining(", ", " SET search_path=", ""));
     }
 
     private static String head(Row function) {

@@ -25,9 +25,10 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
             pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace AND n.nspname !~ '^pg_|^information_schema$' AND NOT c.relispartition
               AND c.oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')""";
 
-    /** Definitions are printed with the schema of everything that is neither in {@code public} nor in a schema of extensions. */
+    /** Definitions are printed with the schema of everything that is neither in {@code public} nor in a schema of extensions, and the same on every machine. */
     static final String BEGIN = """
             BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL jit = off; SET LOCAL IntervalStyle = postgres;
+            SET LOCAL TimeZone = 'UTC'; SET LOCAL extra_float_digits = 3; SET LOCAL bytea_output = hex; SET LOCAL standard_conforming_strings = on;
             SELECT set_config('search_path', concat_ws(', ', 'public', string_agg(extnamespace::regnamespace::text, ', ')), true)
             FROM pg_extension WHERE extnamespace <> 'pg_catalog'::regnamespace AND extnamespace NOT IN (SELECT n.oid FROM %s)""".formatted(RELATIONS);
 
@@ -83,6 +84,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
     private final CatalogConnection connection;
     private final Map<String, String> config;
     private final boolean importsCollations;
+    private Map<String, String> announced = Map.of();
+    private String announcedVersion = "";
 
     PostgresSchemaReader(PostgresCatalog catalog, Map<String, String> given, boolean importsCollations) {
         this.importsCollations = importsCollations;
@@ -150,18 +153,20 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
     @Override
     public ForeignSchema.Views views() throws SQLException {
         ForeignSchema.Views found = definitions();
+        PostgresRoles roles = new PostgresRoles(connection);
         return new ForeignSchema.Views(
                 found.views(),
                 found.functions(),
                 SessionZone.javaName(zone(connection, config)),
-                PostgresRoutines.settings(connection));
+                new TreeMap<>(roles.applicationSettings()));
     }
 
     @Override
     public ForeignSchema.Views definitions() throws SQLException {
+        String sessionPath = new PostgresRoles(connection).searchPath();
         connection.execute(BEGIN);
         List<Row> views = connection.rows(VIEWS);
-        List<ForeignSchema.Routine> functions = PostgresRoutines.read(connection);
+        List<ForeignSchema.Routine> functions = PostgresRoutines.read(connection, sessionPath);
         connection.execute("COMMIT");
         return new ForeignSchema.Views(
                 views.stream()
@@ -180,7 +185,20 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
 
     @Override
     public ForeignAccess access() throws SQLException {
-        return PostgresAccess.read(connection);
+        PostgresRoles roles = new PostgresRoles(connection);
+        String version = roles.version();
+        if (announced.isEmpty() || !version.equals(announcedVersion)) { // it takes a login
+            try {
+                announced = SessionZone.announced(PostgresCatalog.properties(config));
+            } catch (IOException e) {
+                LOG.debug("The settings of the database's sessions cannot be read.", e);
+                announced = Map.of();
+            }
+            announcedVersion = version;
+        }
+        String zone = announced.get(ForeignAccess.Role.ZONE);
+        return PostgresAccess.read(
+                connection, roles, zone == null ? connection.only(GUESSED_ZONE).text("zone") : zone, announced);
     }
 
     /** By PostgreSQL's name. */

@@ -2,12 +2,15 @@ package io.millrace.connect.cdc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.connect.feed.ForeignAccess.Role;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Matcher;
@@ -40,6 +43,7 @@ final class SessionZone {
 
     private final PGStream stream;
     private final Properties login;
+    private final Map<String, String> settings = new HashMap<>();
 
     private SessionZone(PGStream stream, Properties login) {
         this.stream = stream;
@@ -48,6 +52,11 @@ final class SessionZone {
 
     /** @param login see {@link PostgresCatalog#properties} */
     static String read(Properties login) throws IOException {
+        return Objects.requireNonNull(announced(login).get(Role.ZONE));
+    }
+
+    /** The zone and the other settings that the server announces, by their names in lower case. */
+    static Map<String, String> announced(Properties login) throws IOException {
         if ("require".equals(login.getProperty("channelBinding")) || login.containsKey("requireAuth")) {
             throw new IOException("the connection requires a particular method of authentication");
         }
@@ -78,7 +87,7 @@ final class SessionZone {
                         Objects.requireNonNullElse(offset.group(3), ":00"));
     }
 
-    private String logIn() throws IOException, SQLException, ScramException {
+    private Map<String, String> logIn() throws IOException, SQLException, ScramException {
         encrypt(SslMode.of(login));
         byte[] parameters = String.join(
                         "\0",
@@ -96,14 +105,12 @@ final class SessionZone {
         for (byte[] request = receive('R'); ByteBuffer.wrap(request).getInt() != OK; request = receive('R')) {
             authenticate(request);
         }
-        while (true) {
-            String[] setting = new String(receive('S'), UTF_8).split("\0", -1);
-            if (setting[0].equalsIgnoreCase("TimeZone")) {
-                var unused = receive('Z');
-                send('X', new byte[0]);
-                return setting[1];
-            }
+        var unused = receive('Z');
+        send('X', new byte[0]);
+        if (!settings.containsKey(Role.ZONE)) {
+            throw new IOException("the server has not announced its zone");
         }
+        return settings;
     }
 
     private void encrypt(SslMode mode) throws IOException, SQLException {
@@ -163,17 +170,20 @@ final class SessionZone {
         stream.flush();
     }
 
-    /** Skips notices and other settings. */
+    /** Skips notices, and collects the settings. */
     private byte[] receive(char wanted) throws IOException {
         while (true) {
             int type = stream.receiveChar();
             int length = stream.receiveInteger4() - Integer.BYTES;
             if (type == 'E' || (type == 'Z' && wanted != 'Z') || length < 0 || length > MAX_MESSAGE_BYTES) {
-                throw new IOException("the server has refused the login, or has not announced its zone");
+                throw new IOException("the server has refused the login");
             }
             byte[] body = stream.receive(length);
             if (type == wanted) {
                 return body;
+            } else if (type == 'S') {
+                String[] setting = new String(body, UTF_8).split("\0", -1);
+                settings.put(setting[0].toLowerCase(Locale.ROOT), setting[1]);
             }
         }
     }

@@ -10,6 +10,8 @@ import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +86,23 @@ public final class ProjectFile {
         return asWritten().statements().stream()
                 .filter(statement -> Directive.of(statement).isPresent())
                 .toList();
+    }
+
+    /** The value that {@code SET} has given an option where one of its statements begins. */
+    public Optional<String> optionAt(SqlStatement statement, String key) {
+        Optional<String> value = Optional.empty();
+        for (SqlStatement earlier : asWritten().statements()) {
+            List<SqlToken> tokens = earlier.tokens();
+            boolean namesKey = tokens.size() > 1 && tokens.get(1).value().equals(key);
+            if (earlier.start() >= statement.start()) {
+                break;
+            } else if (earlier.kind() == StatementKind.SET && namesKey && tokens.size() == 4) {
+                value = Optional.of(tokens.get(3).value());
+            } else if (earlier.kind() == StatementKind.RESET && (namesKey || tokens.size() == 1)) {
+                value = Optional.empty();
+            }
+        }
+        return value;
     }
 
     /** See {@link ProjectNames#resolve}. */

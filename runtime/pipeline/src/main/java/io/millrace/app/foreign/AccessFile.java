@@ -1,19 +1,16 @@
 package io.millrace.app.foreign;
 
 import io.millrace.base.RowPolicy;
-import io.millrace.base.SearchPath;
-import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema.View;
 import io.millrace.planner.postgres.syntax.Clause;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The roles and grants of imported views. They are the database's, unless it grants nothing to anyone: then an application connects as the owner. */
+/** The file in which an import creates the database's roles. Their grants are in the files of the views. */
 public final class AccessFile {
     public static final String PATH = "access.sql";
 
@@ -23,60 +20,30 @@ public final class AccessFile {
             ALTER DEFAULT PRIVILEGES REVOKE SELECT ON TABLES FROM PUBLIC;
             """;
 
-    private final Map<String, List<String>> readers = new HashMap<>();
-    private final boolean hasGrants;
-    private final boolean isNewProject;
-
-    /** @param isNewProject whether it is {@link #CLOSED}; what another project allows by default is its own decision */
-    AccessFile(ForeignAccess access, boolean isNewProject) {
-        access.relations()
-                .forEach(each -> readers.put(SearchPath.qualified(each.schema(), each.name()), each.readers()));
-        this.hasGrants = readers.values().stream().anyMatch(roles -> !roles.isEmpty());
-        this.isNewProject = isNewProject;
-    }
-
-    /** Whether a new table has to be revoked from everyone. */
-    boolean needsRevoking() {
-        return hasGrants && !isNewProject;
-    }
-
-    boolean isGrantedToTokens(String relation) {
-        return !hasGrants
-                || readers.getOrDefault(relation, List.of()).stream()
-                        .anyMatch(role -> role.equals(RowPolicy.PUBLIC) || role.equals(RowPolicy.TOKENS));
-    }
+    private AccessFile() {}
 
     /**
-     * Empty if there is nothing to say.
+     * Its text after an import.
      *
-     * @param closed the names of views that get no grant
-     * @param ofPolicies the roles that policies name
+     * @param missing the roles that imported files name, and that the project does not create
+     * @param unrecorded the views whose grants an import has written into this file, without their {@link RightsStamp}
      */
-    String statements(Collection<View> views, Set<String> closed, Set<String> ofPolicies) {
-        Set<String> roles = new TreeSet<>(ofPolicies);
-        StringBuilder grants = new StringBuilder();
-        for (View view : views) {
-            String name = SearchPath.qualified(view.schema(), view.name());
-            String on = "SELECT ON " + SchemaFile.name(view.schema(), view.name());
-            List<String> granted = closed.contains(name)
-                    ? List.of()
-                    : !hasGrants && isNewProject ? List.of(RowPolicy.PUBLIC) : readers.getOrDefault(name, List.of());
-            if (needsRevoking() && !granted.contains(RowPolicy.PUBLIC)) {
-                grants.append("REVOKE " + on + " FROM PUBLIC;\n");
-            }
-            if (!granted.isEmpty()) {
-                grants.append("GRANT " + on + " TO " + roleList(granted) + ";\n");
-            }
-            roles.addAll(granted);
+    static String updated(String text, Set<String> missing, Collection<View> unrecorded) {
+        String kept = text;
+        for (View view : unrecorded) {
+            String grant =
+                    SchemaFile.escaped("GRANT SELECT ON " + SchemaFile.name(view.schema(), view.name()) + " TO ");
+            kept = kept.replaceAll(
+                    "(?m)^" + Pattern.quote(grant) + ".*;$", "-- $0 The database's grants are in the view's file.");
         }
+        Set<String> roles = new TreeSet<>(missing);
         roles.removeAll(Set.of(RowPolicy.PUBLIC, RowPolicy.TOKENS));
-        String created = roles.stream()
-                .map(role -> "CREATE ROLE " + Clause.quoted(role) + ";\n")
-                .collect(Collectors.joining());
-        return SchemaFile.escaped((roles.isEmpty()
-                        ? ""
-                        : "\n-- The database's roles. GRANT role TO user gives one to a user.\n" + created)
-                + (grants.isEmpty() ? "" : "\n" + grants));
+        return roles.isEmpty()
+                ? kept
+                : kept + "\n-- The database's roles. GRANT role TO user gives one to a user.\n"
+                        + SchemaFile.escaped(roles.stream()
+                                .map(role -> "CREATE ROLE " + Clause.quoted(role) + ";\n")
+                                .collect(Collectors.joining()));
     }
 
     static String roleList(List<String> roles) {

@@ -57,7 +57,7 @@ public final class DatabaseComparison {
                         .forEach(change -> changes.add(server.file() + ": " + change));
                 files.put(server.file(), text);
                 if (Drift.canOccur(catalog, server)) {
-                    Drift.find(catalog, server, new DatabaseDefinitions(database.definitions()))
+                    Drift.find(catalog, server, new DatabaseDefinitions(database.definitions(), database.access()))
                             .forEach(drift ->
                                     changes.add(drift.path() + ": warning: " + drift.fact() + ". " + drift.advice()));
                 }

@@ -1,9 +1,12 @@
 package io.millrace.app.foreign;
 
 import io.millrace.base.SearchPath;
+import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
 import io.millrace.connect.feed.ForeignSchema.Routine;
 import io.millrace.connect.feed.ForeignSchema.View;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,14 +21,29 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The views and functions of a database, by the names that they have in a project. */
+/** The views and functions of a database, and the rights on them, by the names that they have in a project. */
 final class DatabaseDefinitions {
     private final Map<String, View> views = new TreeMap<>();
     private final Map<String, Routine> byId = new HashMap<>();
     private final Map<String, List<Routine>> overloads = new HashMap<>();
+    private final AccessCatalog access;
+    private final Map<String, ViewRights> rights = new HashMap<>();
 
-    DatabaseDefinitions(ForeignSchema.Views found) {
-        found.views().forEach(view -> views.put(nameOf(view), view));
+    /** @throws MillraceException if a migration has come between the two */
+    DatabaseDefinitions(ForeignSchema.Views found, ForeignAccess grants) {
+        this.access = new AccessCatalog(grants);
+        for (View view : found.views()) {
+            views.put(nameOf(view), view);
+            ForeignAccess.Relation relation = access.relations().get(nameOf(view));
+            ForeignAccess.Expression query = relation == null ? null : relation.query();
+            if (query == null || !query.text().equals(view.query())) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        "The database has changed view " + nameOf(view) + " while its catalog was read",
+                        "Try again.",
+                        null);
+            }
+        }
         for (Routine function : found.functions()) {
             byId.put(function.id(), function);
             overloads
@@ -50,6 +68,17 @@ final class DatabaseDefinitions {
 
     Map<String, View> views() {
         return views;
+    }
+
+    AccessCatalog access() {
+        return access;
+    }
+
+    /** Empty if the database has no such view. */
+    Optional<ViewRights> rights(String view) {
+        return views.containsKey(view)
+                ? Optional.of(rights.computeIfAbsent(view, first -> ViewRights.of(access, view)))
+                : Optional.empty();
     }
 
     List<Routine> overloads(String name) {
@@ -98,6 +127,9 @@ final class DatabaseDefinitions {
     }
 
     String stamped(String server, String kind, String name, String file) {
-        return ImportStamp.add(server, kind, name, digest(kind, name).orElseThrow(), procedures(kind, name), file);
+        RightsStamp ofView =
+                kind.equals(ImportStamp.VIEW) ? rights(name).orElseThrow().stamp() : null;
+        return ImportStamp.add(
+                server, kind, name, digest(kind, name).orElseThrow(), procedures(kind, name), ofView, file);
     }
 }

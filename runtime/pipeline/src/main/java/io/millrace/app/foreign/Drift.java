@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An imported view or function that its database has changed since.
@@ -22,7 +23,9 @@ public record Drift(Change change, String kind, String name, String path, boolea
         REPLACED,
         DROPPED,
         /** The view is the same, but not a function for which the project has a replacement. */
-        PROCEDURE
+        PROCEDURE,
+        /** The view is the same, but not who may read which of its rows. */
+        RIGHTS
     }
 
     /** Whether any file follows a definition of the server. */
@@ -42,14 +45,7 @@ public record Drift(Change change, String kind, String name, String path, boolea
         Map<ProjectFile, ImportStamp> stamped = stamped(catalog, server);
         List<Drift> found = new ArrayList<>();
         stamped.forEach((file, stamp) -> {
-            String now = database.digest(stamp.kind(), stamp.name()).orElse(null);
-            Change change = now == null
-                    ? Change.DROPPED
-                    : !now.equals(stamp.definition())
-                            ? Change.REPLACED
-                            : !database.procedures(stamp.kind(), stamp.name()).equals(stamp.procedures())
-                                    ? Change.PROCEDURE
-                                    : null;
+            Change change = changeOf(stamp, database);
             if (change != null) {
                 Set<String> affected = new TreeSet<>(Set.of(file.path()));
                 stamped.forEach((other, its) -> {
@@ -69,6 +65,24 @@ public record Drift(Change change, String kind, String name, String path, boolea
         return found;
     }
 
+    private static @Nullable Change changeOf(ImportStamp stamp, DatabaseDefinitions database) {
+        String now = database.digest(stamp.kind(), stamp.name()).orElse(null);
+        if (now == null) {
+            return Change.DROPPED;
+        } else if (!now.equals(stamp.definition())) {
+            return Change.REPLACED;
+        } else if (stamp.kind().equals(ImportStamp.VIEW)
+                && !database.rights(stamp.name()).orElseThrow().stamp().equals(stamp.rights())) {
+            return Change.RIGHTS;
+        }
+        return database.procedures(stamp.kind(), stamp.name()).equals(stamp.procedures()) ? null : Change.PROCEDURE;
+    }
+
+    /** Whether an import writes its file again. */
+    boolean isOutdated() {
+        return change == Change.REPLACED || change == Change.RIGHTS;
+    }
+
     private static boolean calls(ImportStamp stamp, String function, DatabaseDefinitions database) {
         ForeignSchema.View view =
                 stamp.kind().equals(ImportStamp.VIEW) ? database.views().get(stamp.name()) : null;
@@ -84,12 +98,13 @@ public record Drift(Change change, String kind, String name, String path, boolea
             case REPLACED -> "the database has replaced " + kind + " " + name + " since it was imported";
             case DROPPED -> "the database has dropped " + kind + " " + name + " since it was imported";
             case PROCEDURE -> "the database has replaced a procedural function that view " + name + " calls";
+            case RIGHTS -> "the database has other rights on view " + name + " than those that were imported";
         };
     }
 
     public String advice() {
         return switch (change) {
-            case REPLACED ->
+            case REPLACED, RIGHTS ->
                 isEdited
                         ? "You have edited " + path + ", so 'millrace import' writes the new definition beside it."
                         : "'millrace import' takes it over.";

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first line of an imported file, which is a stored format. It tells whether the database or the user has changed the definition since.
@@ -17,14 +18,23 @@ import java.util.regex.Pattern;
  * @param definition the digest of the database's definition
  * @param procedures the digest of the functions in other languages that a view calls
  * @param text the digest of the rest of the file
+ * @param rights null for a function, and for a view whose import has not recorded them
  */
-record ImportStamp(String server, String kind, String name, String definition, String procedures, String text) {
+record ImportStamp(
+        String server,
+        String kind,
+        String name,
+        String definition,
+        String procedures,
+        String text,
+        @Nullable RightsStamp rights) {
     static final String VIEW = "view";
     static final String FUNCTION = "function";
 
     private static final int DIGEST_BYTES = 6;
     private static final Pattern LINE = Pattern.compile(
-            "\\A\\uFEFF?-- Imported from (\\S+): (view|function) (\\S+) \\[(\\p{XDigit}+) (\\p{XDigit}+) (\\p{XDigit}+)].*\\R");
+            "\\A\\uFEFF?-- Imported from (\\S+): (view|function) (\\S+) \\[(\\p{XDigit}+) (\\p{XDigit}+) (\\p{XDigit}+)]"
+                    + "(?:, rights \\[([^]\\r\\n]+)])?.*\\R");
 
     static Optional<ImportStamp> of(String file) {
         Matcher line = LINE.matcher(file);
@@ -36,25 +46,34 @@ record ImportStamp(String server, String kind, String name, String definition, S
                             decoded(line.group(3)),
                             line.group(4),
                             line.group(5),
-                            line.group(6)))
+                            line.group(6),
+                            line.group(7) == null ? null : RightsStamp.parse(line.group(7))))
                     : Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // a damaged line is a comment like any other
         }
     }
 
-    private static String decoded(String name) {
+    static String decoded(String name) {
         return URLDecoder.decode(name, StandardCharsets.UTF_8);
     }
 
-    private static String encoded(String name) {
+    static String encoded(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
 
     /** The file with a stamp. */
-    static String add(String server, String kind, String name, String definition, String procedures, String file) {
+    static String add(
+            String server,
+            String kind,
+            String name,
+            String definition,
+            String procedures,
+            @Nullable RightsStamp rights,
+            String file) {
         return "-- Imported from " + encoded(server) + ": " + kind + " " + encoded(name) + " [" + definition + " "
-                + procedures + " " + digest(file) + "]. Delete this line to stop following it.\n" + file;
+                + procedures + " " + digest(file) + (rights == null ? "" : "], rights [" + rights.text())
+                + "]. Delete this line to stop following it.\n" + file;
     }
 
     /** The same file, which has this stamp, with another digest of its procedures. */

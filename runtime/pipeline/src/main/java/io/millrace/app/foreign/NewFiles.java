@@ -20,12 +20,16 @@ final class NewFiles {
 
     /** Returns its path. */
     String add(String subfolder, String name, String sql) {
+        return put(freePath(subfolder, name), sql);
+    }
+
+    String freePath(String subfolder, String name) {
         String stem = stem(subfolder, name);
         String path = stem + ProjectFiles.ENDING;
         for (int n = 2; texts.containsKey(path) || Files.exists(folder.resolve(path), LinkOption.NOFOLLOW_LINKS); n++) {
             path = stem + "_" + n + ProjectFiles.ENDING;
         }
-        return put(path, sql);
+        return path;
     }
 
     static String stem(String subfolder, String name) {

@@ -5,7 +5,9 @@ import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
 import io.millrace.planner.postgres.PolicyForms;
 import io.millrace.planner.postgres.syntax.Clause;
+import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.text.SqlToken;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,8 +27,7 @@ final class PolicyInputs {
     static final String PREFIX = "rls_";
     private static final List<String> PRINTED_PATH = SearchPath.DEFAULT.schemas();
 
-    private final Map<String, ForeignAccess.Relation> relations = new HashMap<>();
-    private final Map<String, List<ForeignAccess.Function>> functions;
+    private final AccessCatalog database;
     private final Map<String, ForeignSchema.Table> imported = new HashMap<>();
 
     /** What some conditions need, by the database's names. */
@@ -55,31 +56,21 @@ final class PolicyInputs {
         }
     }
 
-    PolicyInputs(ForeignAccess access, List<ForeignSchema.Table> tables) {
-        access.relations().forEach(each -> relations.put(SearchPath.qualified(each.schema(), each.name()), each));
+    PolicyInputs(AccessCatalog database, List<ForeignSchema.Table> tables) {
+        this.database = database;
         tables.forEach(each -> imported.put(SearchPath.qualified(each.schema(), each.name()), each));
-        this.functions = access.functions().stream()
-                .collect(Collectors.groupingBy(each -> SearchPath.qualified(each.schema(), each.name())));
-        functions.keySet().removeIf(PolicyForms::isBuiltIn);
     }
 
-    Map<String, ForeignAccess.Relation> relations() {
-        return relations;
+    private boolean isRelation(String name) {
+        return database.relations().containsKey(name);
     }
 
-    List<String> protectedTables() {
-        return relations.keySet().stream()
-                .filter(name -> relation(name).policies() != null)
-                .sorted()
-                .toList();
-    }
-
-    ForeignAccess.Relation relation(String name) {
-        return Objects.requireNonNull(relations.get(name), name);
+    private boolean isFunction(String name) {
+        return !database.overloads(name).isEmpty() && !PolicyForms.isBuiltIn(name);
     }
 
     ForeignAccess.Function function(String name) {
-        return Objects.requireNonNull(functions.get(name), name).get(0);
+        return database.overloads(name).get(0);
     }
 
     /** The relations that the functions of a query read, at any depth. */
@@ -90,61 +81,62 @@ final class PolicyInputs {
     }
 
     private void addReadByCalls(PrintedSql sql, List<String> path, Set<String> seen, Set<String> read) {
-        for (String name : sql.calls(path, functions::containsKey)) {
+        for (String name : sql.calls(path, this::isFunction)) {
             for (ForeignAccess.Function function :
-                    seen.add(name) ? functions.getOrDefault(name, List.of()) : List.<ForeignAccess.Function>of()) {
-                PrintedSql body = new PrintedSql(function.query());
-                read.addAll(body.relations(function.path(), relations::containsKey));
+                    seen.add(name) ? database.overloads(name) : List.<ForeignAccess.Function>of()) {
+                PrintedSql body = new PrintedSql(function.isSql() ? function.body() : "");
+                read.addAll(body.relations(function.path(), this::isRelation));
                 addReadByCalls(body, function.path(), seen, read);
             }
         }
     }
 
     /** The policies of a table, for the project's names. Adds what they need. */
-    List<ForeignAccess.Policy> policiesOf(String table, Needs needs) {
-        return Objects.requireNonNullElse(relation(table).policies(), List.<ForeignAccess.Policy>of()).stream()
-                .map(policy -> {
-                    String subject = "Policy " + Clause.quoted(policy.name()) + " of " + table;
-                    add(new PrintedSql("SELECT " + policy.condition()), PRINTED_PATH, false, subject, needs);
-                    return new ForeignAccess.Policy(
-                            policy.name(),
-                            policy.isRestrictive(),
-                            policy.roles(),
-                            moved(policy.condition(), PRINTED_PATH));
-                })
-                .toList();
+    List<ImportedPolicy> policiesOf(String table, Needs needs) {
+        List<ImportedPolicy> all = new ArrayList<>();
+        for (ForeignAccess.Policy policy :
+                Objects.requireNonNullElse(database.relation(table).policies(), List.<ForeignAccess.Policy>of())) {
+            List<String> roles = database.heirsOf(policy.roles());
+            String condition = policy.condition().text();
+            if (!roles.isEmpty()) {
+                String subject = "Policy " + Clause.quoted(policy.name()) + " of " + table;
+                add(new PrintedSql("SELECT " + condition), PRINTED_PATH, false, subject, needs);
+                all.add(new ImportedPolicy(
+                        policy.name(), policy.isRestrictive(), roles, moved(condition, PRINTED_PATH)));
+            }
+        }
+        return all;
     }
 
     private void add(PrintedSql sql, List<String> path, boolean asOwner, String subject, Needs needs) {
-        for (String table : sql.relations(path, relations::containsKey)) {
+        for (String table : sql.relations(path, this::isRelation)) {
             if (!imported.containsKey(table)) {
                 throw new NotEnforceableException(subject + " reads " + table + ", which is not an imported table");
             }
             needs.read(table, sql.names());
-            List<ForeignAccess.Policy> own = relation(table).policies();
+            List<ForeignAccess.Policy> own = database.relation(table).policies();
             if (own != null && !asOwner && needs.filtered.add(table)) {
                 policiesOf(table, needs)
                         .forEach(policy -> needs.read(table, new PrintedSql(policy.condition()).names()));
             }
         }
-        for (String name : sql.calls(path, functions::containsKey)) {
+        for (String name : sql.calls(path, this::isFunction)) {
             ForeignAccess.Function function = function(name);
-            String obstacle =
-                    functions.getOrDefault(name, List.of()).size() > 1 ? "is overloaded" : function.obstacle();
+            String obstacle = database.overloads(name).size() > 1 ? "is overloaded" : function.obstacle();
             if (obstacle != null) {
                 throw new NotEnforceableException(subject + " calls " + name + ", which " + obstacle);
             }
             needs.functions.add(name);
             if (needs.visited.add(List.of(name, asOwner))) {
-                add(new PrintedSql(function.query()), function.path(), asOwner || function.isDefiner(), subject, needs);
+                add(new PrintedSql(function.body()), function.path(), asOwner || function.isDefiner(), subject, needs);
             }
         }
     }
 
     private String moved(String text, List<String> path) {
         PrintedSql sql = new PrintedSql(text);
-        Set<String> used = new HashSet<>(new PrintedSql("SELECT " + text).relations(path, relations::containsKey));
-        used.addAll(sql.calls(path, functions::containsKey));
+        Set<String> used = new HashSet<>(new PrintedSql("SELECT " + text).relations(path, this::isRelation));
+        used.addAll(sql.calls(path, this::isFunction));
         return sql.withSchemas(used, schema -> PREFIX + schema);
     }
 
@@ -168,7 +160,9 @@ final class PolicyInputs {
         List<String> read = all.stream()
                 .filter(column -> names.contains(column) || table.key().contains(column))
                 .toList();
-        return "-- What the database's policies read of " + name.replaceAll("\\R", " ") + ".\n"
+        return "-- What the database's policies read of " + name.replaceAll("\\R", " ")
+                + ". 'millrace import' rewrites this file.\n"
+                + "SET " + ViewFiles.option(ViewSettings.ZONE, database.zone()) + ";\n"
                 + createSchema(table.schema())
                 + "CREATE MATERIALIZED VIEW " + SchemaFile.name(PREFIX + table.schema(), table.name()) + " AS\nSELECT "
                 + (read.isEmpty() ? all.stream().limit(1) : read.stream())
@@ -179,7 +173,7 @@ final class PolicyInputs {
 
     String functionStatement(String name) {
         ForeignAccess.Function function = function(name);
-        String body = moved(function.query(), function.path()).strip();
+        String body = moved(function.body(), function.path()).strip();
         return createSchema(function.schema()) + "CREATE FUNCTION "
                 + SchemaFile.name(PREFIX + function.schema(), function.name()) + function.signature()
                 + "\nLANGUAGE sql "

@@ -1,16 +1,16 @@
 package io.millrace.app.foreign;
 
+import static io.millrace.app.foreign.DatabaseDefinitions.nameOf;
+
 import io.millrace.app.check.Diagnostic;
 import io.millrace.app.check.OfflineProject;
 import io.millrace.app.foreign.PolicyInputs.Needs;
-import io.millrace.base.RowPolicy;
-import io.millrace.base.SearchPath;
 import io.millrace.connect.feed.ForeignAccess;
-import io.millrace.connect.feed.ForeignAccess.Policy;
 import io.millrace.connect.feed.ForeignSchema.View;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.text.StatementNames;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,14 +21,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Gives each imported view above a table with row-level security that table's policies, or else closes it. */
+/** Gives each imported view the readers that it has in the database and the policies of its tables, or else closes it. */
 final class ProtectionImport {
     private final ForeignServer server;
+    private final DatabaseDefinitions database;
     private final PolicyInputs inputs;
     private final ViewPolicies derived;
-    private final AccessFile grants;
+    private final OfflineProject project;
     private final NewFiles files;
+
+    /** The project's files, by path. */
+    private final Map<String, ProjectFile> existing = new HashMap<>();
 
     /** By the path of the view's file. */
     private final Map<String, Candidate> candidates = new TreeMap<>();
@@ -37,107 +42,157 @@ final class ProtectionImport {
     private final Map<String, String> copyPaths = new HashMap<>();
 
     private final Map<String, String> functionPaths = new HashMap<>();
-    private final Map<String, List<Policy>> copyPolicies = new HashMap<>();
-    private final Map<String, String> texts = new TreeMap<>();
-    private final Map<String, String> closed = new TreeMap<>();
+    private final Map<String, List<ImportedPolicy>> copyPolicies = new HashMap<>();
+    private final Result result =
+            new Result(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
 
-    private record Candidate(View view, List<Policy> policies, Needs needs) {}
+    /** @param policies null if it needs none */
+    private record Candidate(View view, @Nullable List<ImportedPolicy> policies, Needs needs) {}
 
     /**
      * @param files new texts of the views' files, and the files that their policies need, by path
      * @param filtered the tables whose policies a view has, by its name
      * @param closed why only operators can read a view, by its name
-     * @param roles those that the policies name
+     * @param granted the rights on each other view, by its name
+     * @param roles those that the files name
      */
     record Result(
             Map<String, String> files,
             Map<String, Set<String>> filtered,
             Map<String, String> closed,
+            Map<String, ViewRights> granted,
             Set<String> roles) {}
 
-    ProtectionImport(ForeignServer server, PolicyInputs inputs, List<View> all, AccessFile grants, NewFiles files) {
+    ProtectionImport(
+            ForeignServer server,
+            DatabaseDefinitions database,
+            PolicyInputs inputs,
+            OfflineProject project,
+            NewFiles files) {
         this.server = server;
+        this.database = database;
         this.inputs = inputs;
-        this.derived = new ViewPolicies(inputs, all);
-        this.grants = grants;
+        this.derived = new ViewPolicies(database, inputs);
+        this.project = project;
         this.files = files;
+        project.catalog().files().forEach(file -> existing.put(file.path(), file));
     }
 
-    /** @param views those that can run, by the paths of their files */
-    Result protect(Map<String, View> views, OfflineProject project) {
-        Needs all = new Needs();
+    /**
+     * @param views those that can run, by the paths of their files
+     * @param plain the names of those that cannot have row-level security
+     */
+    Result protect(Map<String, View> views, Set<String> plain) {
+        Needs all = needsOfEarlierViews();
         views.forEach((path, view) -> {
-            if (!derived.protectedTables(nameOf(view)).isEmpty()) {
-                try {
-                    Needs needs = new Needs();
-                    candidates.put(path, new Candidate(view, derived.of(nameOf(view), needs), needs));
-                    all.addAll(needs);
-                } catch (NotEnforceableException e) {
-                    close(path, view, String.valueOf(e.getMessage()));
-                }
+            try {
+                Candidate candidate = candidate(view);
+                candidates.put(path, candidate);
+                all.addAll(candidate.needs);
+            } catch (NotEnforceableException e) {
+                close(path, view, String.valueOf(e.getMessage()), plain.contains(nameOf(view)));
             }
         });
         addInputs(all);
-        Map<String, String> trial = new TreeMap<>(files.texts());
-        candidates.forEach((path, each) -> trial.put(path, withPolicies(path, each)));
-        Map<String, Diagnostic> errors = candidates.isEmpty() ? Map.of() : check(project.with(trial), all);
-        Map<String, Set<String>> filtered = new TreeMap<>();
-        Set<String> roles = new TreeSet<>();
+        Map<String, Diagnostic> errors = check(all);
         candidates.forEach((path, each) -> {
-            List<String> needed = pathsOf(each.needs);
-            Optional<Diagnostic> error = Stream.concat(needed.stream(), Stream.of(path))
+            Optional<Diagnostic> error = Stream.concat(pathsOf(each.needs).stream(), Stream.of(path))
                     .flatMap(file -> Stream.ofNullable(errors.get(file)))
                     .findFirst();
             if (error.isPresent()) {
-                close(path, each.view, error.get().message());
-                return;
+                close(path, each.view, error.get().message(), false);
+            } else {
+                open(path, each);
             }
-            texts.put(path, withPolicies(path, each));
-            needed.forEach(file -> texts.put(file, files.text(file)));
-            filtered.put(nameOf(each.view), derived.protectedTables(nameOf(each.view)));
-            Stream.concat(
-                            each.policies.stream(),
-                            each.needs.tables.keySet().stream()
-                                    .flatMap(table -> copyPolicies.getOrDefault(table, List.of()).stream()))
-                    .forEach(policy -> roles.addAll(policy.roles()));
         });
-        return new Result(texts, filtered, closed, roles);
+        return result;
+    }
+
+    private Candidate candidate(View view) {
+        String name = nameOf(view);
+        String obstacle = rightsOf(view).obstacle();
+        if (obstacle != null) {
+            throw new NotEnforceableException(obstacle);
+        }
+        Needs needs = new Needs();
+        return new Candidate(view, derived.protectedTables(name).isEmpty() ? null : derived.of(name, needs), needs);
+    }
+
+    private ViewRights rightsOf(View view) {
+        return database.rights(nameOf(view)).orElseThrow();
+    }
+
+    /** The inputs of policies are shared, and are written again. */
+    private Needs needsOfEarlierViews() {
+        Needs all = new Needs();
+        for (ImportStamp stamp : Drift.stamped(project.catalog(), server).values()) {
+            View view = stamp.kind().equals(ImportStamp.VIEW) ? database.views().get(stamp.name()) : null;
+            try {
+                all.addAll(view == null ? new Needs() : candidate(view).needs);
+            } catch (NotEnforceableException e) {
+                // It is closed, and needs nothing.
+            }
+        }
+        return all;
     }
 
     private void addInputs(Needs all) {
         all.tables.forEach((name, read) -> {
-            ForeignAccess.Relation table = inputs.relation(name);
+            ForeignAccess.Relation table = database.access().relation(name);
             String schema = PolicyInputs.PREFIX + table.schema();
-            if (!server.defines(StatementNames.Kind.RELATION, schema, table.name())) {
+            pathOf(StatementNames.Kind.RELATION, "views", schema, table.name()).ifPresent(path -> {
                 Needs own = new Needs();
-                List<Policy> policies = all.filtered.contains(name) ? inputs.policiesOf(name, own) : List.of();
+                List<ImportedPolicy> policies = all.filtered.contains(name) ? inputs.policiesOf(name, own) : List.of();
                 copyPolicies.put(name, policies);
-                String protection =
-                        table.policies() == null ? "" : statements(schema, table.name(), name, policies, own);
-                copyPaths.put(
-                        name,
-                        files.add("views", schema + "." + table.name(), inputs.copyStatement(name, read) + protection));
-            }
+                String protection = ImportedPolicy.statements(
+                        SchemaFile.name(schema, table.name()),
+                        table.policies() == null ? null : policies,
+                        !own.isEmpty(),
+                        existing.get(path));
+                copyPaths.put(name, files.put(path, inputs.copyStatement(name, read) + protection));
+            });
         });
         for (String name : all.functions) {
             ForeignAccess.Function function = inputs.function(name);
-            String schema = PolicyInputs.PREFIX + function.schema();
-            if (!server.defines(StatementNames.Kind.FUNCTION, schema, function.name())) {
-                functionPaths.put(
-                        name, files.add("functions", schema + "." + function.name(), inputs.functionStatement(name)));
-            }
+            pathOf(StatementNames.Kind.FUNCTION, "functions", PolicyInputs.PREFIX + function.schema(), function.name())
+                    .ifPresent(path -> functionPaths.put(name, files.put(path, inputs.functionStatement(name))));
         }
     }
 
-    /** The first error of each file. */
-    private Map<String, Diagnostic> check(OfflineProject project, Needs all) {
-        Set<String> paths = new HashSet<>(candidates.keySet());
+    /** The file for an input of policies. Empty if the project defines its own, outside the files of an import. */
+    private Optional<String> pathOf(StatementNames.Kind kind, String subfolder, String schema, String name) {
+        if (!server.defines(kind, schema, name)) {
+            return Optional.of(files.freePath(subfolder, schema + "." + name));
+        }
+        String stem = NewFiles.stem(subfolder, schema + "." + name);
+        return project.catalog().definitions().all().stream()
+                .filter(each -> each.place().name().equals(StatementNames.Name.of(kind, schema + "." + name)))
+                .map(each -> project.catalog().fileOf(each).path())
+                .filter(path -> path.startsWith(stem) && path.endsWith(ProjectFiles.ENDING))
+                .findFirst();
+    }
+
+    /** The first error of each file that has policies, or that they need. */
+    private Map<String, Diagnostic> check(Needs all) {
+        Map<String, String> trial = new TreeMap<>(files.texts());
+        Set<String> paths = new HashSet<>();
+        candidates.forEach((path, each) -> {
+            if (each.policies != null) {
+                trial.put(path, textOf(path, each));
+                paths.add(path);
+            }
+        });
+        if (paths.isEmpty()) {
+            return Map.of();
+        }
         paths.addAll(pathsOf(all));
         Set<String> copies = all.tables.keySet().stream()
-                .map(inputs::relation)
+                .map(database.access()::relation)
                 .map(table -> PolicyInputs.PREFIX + table.schema() + "." + table.name())
                 .collect(Collectors.toSet());
-        return project.checkPolicies(paths, copies);
+        Map<String, Diagnostic> errors = new HashMap<>(project.with(trial).checkPolicies(paths, copies));
+        errors.keySet().retainAll(paths);
+        return errors;
     }
 
     private List<String> pathsOf(Needs needs) {
@@ -147,50 +202,56 @@ final class ProtectionImport {
                 .toList();
     }
 
-    private String withPolicies(String path, Candidate candidate) {
-        View view = candidate.view;
+    private String textOf(String path, Candidate candidate) {
+        String table = SchemaFile.name(candidate.view.schema(), candidate.view.name());
+        List<String> readers = rightsOf(candidate.view).readers();
         return files.text(path)
-                + SchemaFile.escaped(
-                        statements(view.schema(), view.name(), nameOf(view), candidate.policies, candidate.needs));
+                + SchemaFile.escaped((readers.isEmpty()
+                                ? ""
+                                : "\nGRANT SELECT ON " + table + " TO " + AccessFile.roleList(readers) + ";\n")
+                        + ImportedPolicy.statements(
+                                withSchema(candidate.view),
+                                candidate.policies,
+                                !candidate.needs.isEmpty(),
+                                existing.get(path)));
     }
 
-    /** @param original the database's relation, whose grants count */
-    private String statements(String schema, String name, String original, List<Policy> policies, Needs needs) {
-        String table = Clause.quoted(schema) + "." + Clause.quoted(name);
-        List<Policy> all = new ArrayList<>(policies);
-        if (!policies.isEmpty() && !grants.isGrantedToTokens(original)) {
-            all.add(ViewPolicies.withFreeName(
-                    new Policy("not granted to tokens", true, List.of(RowPolicy.TOKENS), "false"), all));
-        }
-        StringBuilder text = new StringBuilder("\n");
-        if (!needs.isEmpty()) {
-            text.append(PolicyInputs.searchPath(SearchPath.DEFAULT.schemas()) + ";\n");
-        }
-        text.append("ALTER TABLE " + table + " ENABLE ROW LEVEL SECURITY;\n");
-        for (Policy policy : all) {
-            text.append("CREATE POLICY " + Clause.quoted(policy.name()) + " ON " + table
-                    + (policy.isRestrictive() ? " AS RESTRICTIVE" : "") + " FOR SELECT TO "
-                    + AccessFile.roleList(policy.roles())
-                    + "\n  USING (" + policy.condition() + ");\n");
-        }
-        return text.toString();
+    /** The search path of the policies may have a table of the same name. */
+    private static String withSchema(View view) {
+        return Clause.quoted(view.schema()) + "." + Clause.quoted(view.name());
     }
 
-    private void close(String path, View view, String reason) {
+    private void open(String path, Candidate candidate) {
+        String name = nameOf(candidate.view);
+        result.files.put(path, textOf(path, candidate));
+        pathsOf(candidate.needs).forEach(file -> result.files.put(file, files.text(file)));
+        result.granted.put(name, rightsOf(candidate.view));
+        result.roles.addAll(rightsOf(candidate.view).readers());
+        if (candidate.policies != null) {
+            result.filtered.put(name, derived.protectedTables(name));
+            Stream.concat(
+                            candidate.policies.stream(),
+                            candidate.needs.tables.keySet().stream()
+                                    .flatMap(table -> copyPolicies.getOrDefault(table, List.of()).stream()))
+                    .forEach(policy -> result.roles.addAll(policy.roles()));
+        }
+    }
+
+    /** Row-level security without a policy also holds against a grant on all tables. */
+    private void close(String path, View view, String reason, boolean isPlain) {
         String sentence = reason.replaceAll("\\s+", " ");
-        closed.put(nameOf(view), sentence);
-        texts.put(
+        result.closed.put(nameOf(view), sentence);
+        String comment =
+                "\n-- Only operators can read this view, because it cannot give each reader the database's rows. "
+                        + sentence + ".\n-- To open it, grant it"
+                        + (isPlain ? "." : ", and write a policy for it or change ENABLE to DISABLE.");
+        result.files.put(
                 path,
                 files.text(path)
-                        + SchemaFile.escaped(
-                                "\n-- Only operators can read this view, because it cannot have the database's policies. "
-                                        + sentence
-                                        + ".\n-- Write a policy for it, or change ENABLE to DISABLE.\nALTER TABLE "
-                                        + SchemaFile.name(view.schema(), view.name())
-                                        + " ENABLE ROW LEVEL SECURITY;\n"));
-    }
-
-    private static String nameOf(View view) {
-        return SearchPath.qualified(view.schema(), view.name());
+                        + SchemaFile.escaped(comment
+                                + (isPlain
+                                        ? "\n"
+                                        : ImportedPolicy.statements(
+                                                withSchema(view), List.of(), false, existing.get(path)))));
     }
 }

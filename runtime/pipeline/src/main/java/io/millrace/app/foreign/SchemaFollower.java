@@ -1,8 +1,11 @@
 package io.millrace.app.foreign;
 
 import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.app.rules.Protection;
+import io.millrace.app.rules.Withheld;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Threads;
+import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
 import io.millrace.connect.feed.SchemaSource;
 import io.millrace.data.MillraceException;
@@ -19,12 +22,13 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the stored schemas of a running project equal to its databases. It only writes their files, so a migration is an edit like any other. Of imported views and functions, it reports the {@link Drift}. */
+/** Keeps the stored schemas of a running project equal to its databases. It only writes their files, so a migration is an edit like any other. Of imported views and functions, it reports the {@link Drift}, and withholds what the database has restricted. */
 public final class SchemaFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaFollower.class);
     private static final long POLL_MILLIS = 250;
@@ -35,16 +39,25 @@ public final class SchemaFollower implements AutoCloseable {
     private static final int PAUSE_PER_READ = 20;
 
     private static final int MAX_SHOWN_CHANGES = 20;
+    private static final ForeignSchema.Views NO_VIEWS = new ForeignSchema.Views(List.of(), List.of(), "");
 
     private final Path folder;
     private final PipelineRuntime runtime;
     private final Consumer<String> notices;
     private final Map<String, Watch> watches = new ConcurrentHashMap<>();
     private final KnownDrift drift;
+    private final Consumer<UnaryOperator<Protection>> protection;
     private volatile @Nullable ProjectCatalog newest;
     private volatile boolean isClosed;
 
-    public SchemaFollower(Path folder, PipelineRuntime runtime, KnownDrift drift, Consumer<String> notices) {
+    /** @param protection applies a change, from any thread */
+    public SchemaFollower(
+            Path folder,
+            PipelineRuntime runtime,
+            KnownDrift drift,
+            Consumer<UnaryOperator<Protection>> protection,
+            Consumer<String> notices) {
+        this.protection = protection;
         this.drift = drift;
         this.folder = folder;
         this.runtime = runtime;
@@ -57,8 +70,11 @@ public final class SchemaFollower implements AutoCloseable {
         newest = catalog;
         List<ForeignServer> servers = ForeignServer.of(catalog);
         if (!isIncomplete) {
-            watches.keySet().retainAll(servers.stream().map(ForeignServer::name).toList());
+            List<String> names = servers.stream().map(ForeignServer::name).toList();
+            watches.keySet().retainAll(names);
+            protection.accept(now -> now.withholding(Map.of(), earlier -> !names.contains(earlier.server())));
         }
+        withholdUnrecorded(catalog);
         for (ForeignServer server : servers) {
             Watch watch = new Watch(server);
             Watch running = watches.putIfAbsent(server.name(), watch);
@@ -67,6 +83,13 @@ public final class SchemaFollower implements AutoCloseable {
             } else if (!isIncomplete) {
                 running.wanted = server;
             }
+        }
+    }
+
+    /** Closes the views whose rights cannot be compared with the database's. */
+    public void withholdUnrecorded(ProjectCatalog catalog) {
+        for (ForeignServer server : ForeignServer.of(catalog)) {
+            protection.accept(now -> now.withholding(Restrictions.unrecorded(catalog, server), earlier -> false));
         }
     }
 
@@ -114,6 +137,8 @@ public final class SchemaFollower implements AutoCloseable {
         private SchemaSource.@Nullable Inspector database;
         private @Nullable ForeignSchema schema;
         private String text = "";
+        private List<Object> compared = List.of();
+        private Map<String, Withheld> withheld = Map.of();
         private boolean hasFailed;
         private long dueNanos = System.nanoTime();
 
@@ -166,8 +191,8 @@ public final class SchemaFollower implements AutoCloseable {
         private void update() throws IOException {
             database = database == null ? server.connect(runtime) : database;
             long startNanos = System.nanoTime();
-            ForeignSchema now = server.describe(database);
             findDrift(database);
+            ForeignSchema now = server.describe(database);
             dueNanos = startNanos
                     + Math.max(
                             INTERVAL_NANOS,
@@ -184,11 +209,34 @@ public final class SchemaFollower implements AutoCloseable {
 
         private void findDrift(SchemaSource.Inspector inspector) {
             ProjectCatalog catalog = Objects.requireNonNull(newest);
-            List<Drift> found = Drift.canOccur(catalog, server)
-                    ? Drift.find(catalog, server, new DatabaseDefinitions(inspector.definitions()))
-                    : List.of();
-            drift.set(server.name(), found)
+            boolean isFollowed = Drift.canOccur(catalog, server);
+            ForeignSchema.Views views = isFollowed ? inspector.definitions() : NO_VIEWS;
+            ForeignAccess access = isFollowed ? inspector.access() : ForeignAccess.NONE;
+            if (compared.equals(List.of(catalog, views, access))) {
+                return;
+            }
+            DatabaseDefinitions definitions = new DatabaseDefinitions(views, access);
+            List<Drift> all = Drift.find(catalog, server, definitions);
+            Map<String, Withheld> found = Restrictions.find(catalog, server, definitions, all);
+            if (!isWanted() || !catalog.equals(newest)) {
+                return;
+            }
+            protection.accept(
+                    now -> now.withholding(found, earlier -> earlier.server().equals(server.name())));
+            List<Drift> reported = all.stream()
+                    .filter(each -> each.change() != Drift.Change.RIGHTS || found.containsKey(each.name()))
+                    .toList();
+            drift.set(server.name(), reported)
                     .forEach(each -> notices.accept("warning: " + each.fact() + ".\nhint: " + each.advice()));
+            found.forEach((view, restriction) -> {
+                if (!restriction.equals(withheld.get(view))) {
+                    notices.accept("warning: view " + view + " is closed to "
+                            + (restriction.isFromAll() ? "all but operators" : String.join(", ", restriction.roles()))
+                            + " until 'millrace import' takes over what the database has changed.");
+                }
+            });
+            withheld = found;
+            compared = List.of(catalog, views, access);
         }
 
         private void disconnect() {

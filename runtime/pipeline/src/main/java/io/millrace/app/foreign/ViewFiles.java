@@ -31,15 +31,12 @@ final class ViewFiles {
     private final ForeignSchema.Views database;
     private final DatabaseDefinitions definitions;
     private final PolicyInputs inputs;
-    private final boolean revokesCopies;
     private final Map<String, ForeignSchema.Table> tables = new HashMap<>();
 
-    /** @param revokesCopies whether the project would let everyone read a new table, and the database does not */
-    ViewFiles(ViewImport.Found found, DatabaseDefinitions definitions, PolicyInputs inputs, boolean revokesCopies) {
+    ViewFiles(ViewImport.Found found, DatabaseDefinitions definitions, PolicyInputs inputs) {
         this.database = found.views();
         this.definitions = definitions;
         this.inputs = inputs;
-        this.revokesCopies = revokesCopies;
         found.schema().tables().forEach(table -> tables.put(SearchPath.qualified(table.schema(), table.name()), table));
     }
 
@@ -71,7 +68,7 @@ final class ViewFiles {
                         .map(each -> option(ViewSettings.PREFIX + each.getKey(), each.getValue())));
     }
 
-    private static String option(String key, String value) {
+    static String option(String key, String value) {
         return SqlToken.literal(key) + " = " + SqlToken.literal(value);
     }
 
@@ -109,8 +106,7 @@ final class ViewFiles {
                     .append((columns.isEmpty() ? all.stream().limit(1) : columns.stream())
                             .map(Clause::quoted)
                             .collect(Collectors.joining(", ")))
-                    .append(" FROM " + SchemaFile.name(table.schema(), table.name()) + ";\n")
-                    .append(revokesCopies ? "REVOKE SELECT ON " + copy + " FROM PUBLIC;\n" : "");
+                    .append(" FROM " + SchemaFile.name(table.schema(), table.name()) + ";\n");
         }
         return text + "\nCREATE VIEW " + SchemaFile.name(view.schema(), view.name()) + " WITH ("
                 + options(view).collect(Collectors.joining(", ")) + ") AS\n" + overCopies(view) + "\n";

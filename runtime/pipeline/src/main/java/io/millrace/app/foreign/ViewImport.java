@@ -3,6 +3,7 @@ package io.millrace.app.foreign;
 import static io.millrace.app.foreign.DatabaseDefinitions.nameOf;
 
 import io.millrace.app.check.OfflineProject;
+import io.millrace.app.rules.ProjectPrivileges;
 import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
 import io.millrace.connect.feed.ForeignSchema.Routine;
@@ -10,10 +11,12 @@ import io.millrace.connect.feed.ForeignSchema.View;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.ProjectCatalog;
-import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementNames;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -26,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the views of a database into views of a project, each in a file of its own, with the SQL functions that they call and the policies of their
@@ -36,17 +40,19 @@ public final class ViewImport {
     private static final String BESIDE = ".new";
 
     private final ForeignServer server;
-    private final Found found;
     private final OfflineProject project;
     private final ProjectCatalog catalog;
     private final DatabaseDefinitions database;
     private final List<Drift> drift;
     private final NewFiles files;
     private final FunctionFiles functions;
-    private final AccessFile grants;
     private final PolicyInputs inputs;
     private final ViewFiles texts;
     private final ViewTrials trials;
+
+    /** The paths of the views that an import has written without a stamp, by name. */
+    private final Map<String, String> unstamped;
+
     private final Map<String, String> written = new TreeMap<>();
 
     /**
@@ -61,7 +67,9 @@ public final class ViewImport {
      * @param updates a sentence for each definition that the database has changed
      * @param filtered the tables whose policies a view has, by its name
      * @param closed why only operators can read a view, by its name
-     * @param access what to add to the {@link AccessFile}
+     * @param readers the roles that each other view is granted to
+     * @param excluded the imported views that a role does not get although the database may let it read them, by that role with the reason
+     * @param access the new text of the {@link AccessFile}; null if it stays as it is
      */
     public record Result(
             Map<String, String> files,
@@ -74,23 +82,24 @@ public final class ViewImport {
             List<SqlWarning> warnings,
             Map<String, Set<String>> filtered,
             Map<String, String> closed,
-            String access) {}
+            Map<String, List<String>> readers,
+            Map<String, Set<String>> excluded,
+            @Nullable String access) {}
 
     /** What the database has. */
     public record Found(ForeignSchema schema, ForeignSchema.Views views, ForeignAccess access) {}
 
-    private ViewImport(ForeignServer server, Found found, OfflineProject project, boolean isNewProject) {
+    private ViewImport(ForeignServer server, Found found, OfflineProject project, boolean bringsAll) {
         this.server = server;
-        this.found = found;
         this.project = project;
         this.catalog = project.catalog();
-        this.database = new DatabaseDefinitions(found.views());
+        this.database = new DatabaseDefinitions(found.views(), found.access());
         this.drift = Drift.find(catalog, server, database);
         this.files = new NewFiles(project.folder());
         this.functions = new FunctionFiles(server, database, catalog, replaced(ImportStamp.FUNCTION), files);
-        this.grants = new AccessFile(found.access(), isNewProject);
-        this.inputs = new PolicyInputs(found.access(), found.schema().tables());
-        this.texts = new ViewFiles(found, database, inputs, grants.needsRevoking());
+        this.inputs = new PolicyInputs(database.access(), found.schema().tables());
+        this.texts = new ViewFiles(found, database, inputs);
+        this.unstamped = bringsAll ? unstampedFiles() : Map.of();
         this.trials = new ViewTrials(project, files, texts, functions);
     }
 
@@ -99,14 +108,18 @@ public final class ViewImport {
         return Drift.canOccur(catalog, server);
     }
 
+    /** Whether one of the {@link Result#files} has a table or a function for the policies of views. */
+    public static boolean isInputOfPolicies(String path) {
+        return path.contains("/" + PolicyInputs.PREFIX);
+    }
+
     /**
      * Plans the views that the database has replaced, and those whose names the project does not define yet. It writes nothing.
      *
      * @param project with the server's tables
      * @param bringsAll false for only those new views that a replaced one reads
      */
-    public static Result of(
-            ForeignServer server, Found database, OfflineProject project, boolean isNewProject, boolean bringsAll) {
+    public static Result of(ForeignServer server, Found database, OfflineProject project, boolean bringsAll) {
         if (server.imports().stream().anyMatch(each -> !each.remote().equals(each.into()))) {
             throw new MillraceException(
                     ErrorCode.USAGE,
@@ -115,15 +128,14 @@ public final class ViewImport {
                     "Import each schema INTO one of the same name.",
                     null);
         }
-        return new ViewImport(server, database, project, isNewProject).run(bringsAll);
+        return new ViewImport(server, database, project, bringsAll).run(bringsAll);
     }
 
     /** Their paths, by name. */
     private Map<String, String> replaced(String kind) {
         Map<String, String> paths = new TreeMap<>();
         drift.stream()
-                .filter(each ->
-                        each.change() == Drift.Change.REPLACED && each.kind().equals(kind))
+                .filter(each -> each.isOutdated() && each.kind().equals(kind))
                 .forEach(each -> paths.put(each.name(), each.path()));
         return paths;
     }
@@ -137,12 +149,12 @@ public final class ViewImport {
 
     private Result run(boolean bringsAll) {
         addViews(bringsAll);
-        ViewPolicies policies = new ViewPolicies(inputs, found.views().views());
+        ViewPolicies policies = new ViewPolicies(database, inputs);
         trials.run(name -> policies.protectedTables(name).isEmpty());
         Map<String, View> byPath = new TreeMap<>();
         trials.taken().forEach(view -> byPath.put(trials.path(nameOf(view)), view));
         ProtectionImport.Result protection =
-                new ProtectionImport(server, inputs, found.views().views(), grants, files).protect(byPath, project);
+                new ProtectionImport(server, database, inputs, project, files).protect(byPath, trials.plain());
         written.putAll(protection.files());
         byPath.forEach((path, view) -> written.put(
                 path,
@@ -150,7 +162,11 @@ public final class ViewImport {
                         server.name(), ImportStamp.VIEW, nameOf(view), written.getOrDefault(path, files.text(path)))));
         addFunctions();
         List<String> updates = new ArrayList<>(drift.stream().map(this::settle).toList());
-        updates.addAll(bringsAll ? adoptEarlierFiles() : List.of());
+        unstamped.values().stream()
+                .filter(written::containsKey)
+                .forEach(path -> updates.add(path + ": it is the database's definition, and is followed from now on."));
+        Map<String, List<String>> readers = new TreeMap<>();
+        protection.granted().forEach((name, rights) -> readers.put(name, rights.readers()));
         List<View> added = trials.taken().stream().filter(this::isNew).toList();
         Map<String, String> skipped = new TreeMap<>();
         trials.refused().stream()
@@ -167,7 +183,39 @@ public final class ViewImport {
                 trials.warnings(),
                 protection.filtered(),
                 protection.closed(),
-                grants.statements(added, protection.closed().keySet(), protection.roles()));
+                readers,
+                excludedRoles(protection),
+                accessFile(protection.roles()));
+    }
+
+    /** Also of earlier imports, since a role can come to be excluded without a change of their files. */
+    private Map<String, Set<String>> excludedRoles(ProtectionImport.Result protection) {
+        Set<String> views = new TreeSet<>(protection.granted().keySet());
+        Drift.stamped(catalog, server).values().stream()
+                .filter(stamp -> stamp.kind().equals(ImportStamp.VIEW))
+                .forEach(stamp -> views.add(stamp.name()));
+        Map<String, Set<String>> excluded = new TreeMap<>();
+        for (String view : views) {
+            database.rights(view).ifPresent(rights -> rights.excluded()
+                    .forEach((role, reason) -> excluded.computeIfAbsent(role + " " + reason, first -> new TreeSet<>())
+                            .add(view)));
+        }
+        return excluded;
+    }
+
+    private @Nullable String accessFile(Set<String> roles) {
+        Set<String> missing = new TreeSet<>(roles);
+        missing.removeAll(new ProjectPrivileges(catalog, null).roles().created());
+        Set<String> unrecorded = new TreeSet<>(unstamped.keySet());
+        unrecorded.addAll(Restrictions.unrecorded(catalog, server).keySet());
+        String before = textOf(AccessFile.PATH);
+        String text = AccessFile.updated(
+                before,
+                missing,
+                unrecorded.stream()
+                        .flatMap(name -> Stream.ofNullable(database.views().get(name)))
+                        .toList());
+        return text.equals(before) ? null : text;
     }
 
     private void addViews(boolean bringsAll) {
@@ -184,13 +232,15 @@ public final class ViewImport {
         Drift.stamped(catalog, server).forEach((file, stamp) -> {
             if (stamp.kind().equals(ImportStamp.VIEW)
                     && drift.stream()
-                            .anyMatch(each -> each.change() == Drift.Change.REPLACED
-                                    && each.affected().contains(file.path()))) {
+                            .anyMatch(
+                                    each -> each.isOutdated() && each.affected().contains(file.path()))) {
                 callers.put(stamp.name(), file.path());
             }
         });
         database.views().forEach((name, view) -> {
-            if (callers.containsKey(name)) {
+            if (unstamped.containsKey(name)) {
+                trials.add(view, unstamped.get(name), false);
+            } else if (callers.containsKey(name)) {
                 trials.add(view, callers.get(name), !replaced.containsKey(name));
             } else if (wanted.contains(name) && isNew(view)) {
                 trials.add(view, null, false);
@@ -233,13 +283,14 @@ public final class ViewImport {
                         .toList());
     }
 
+    /** As it is on disk, without the values of variables; empty if there is no such file. */
     private String textOf(String path) {
-        return catalog.files().stream()
-                .filter(file -> file.path().equals(path))
-                .findFirst()
-                .orElseThrow()
-                .source()
-                .text();
+        Path file = project.folder().resolve(path);
+        try {
+            return Files.exists(file) ? Files.readString(file) : "";
+        } catch (IOException e) {
+            throw new MillraceException(ErrorCode.IO, "'" + file + "' cannot be read: " + e, null, e);
+        }
     }
 
     /** Keeps a new definition from overwriting an edit. Returns what becomes of it. */
@@ -276,20 +327,16 @@ public final class ViewImport {
                         : "It is taken over.");
     }
 
-    /** An earlier release wrote no stamps. A file of a view gets one if it is what an import would write now. */
-    private List<String> adoptEarlierFiles() {
-        List<String> notes = new ArrayList<>();
-        for (ProjectFile file : catalog.files()) {
-            String text = file.source().text();
-            database.views().forEach((name, view) -> {
-                if (file.path().equals(NewFiles.stem("views", name) + ProjectFiles.ENDING)
-                        && text.replace("\r\n", "\n").equals(NewFiles.fileOf(texts.materialized(view)))) {
-                    written.put(file.path(), database.stamped(server.name(), ImportStamp.VIEW, name, text));
-                    notes.add(file.path() + ": it is the database's definition, and is followed from now on.");
-                }
-            });
-        }
-        return notes;
+    /** An earlier release wrote no stamps. A file of a view is taken over if it is what an import would write now. */
+    private Map<String, String> unstampedFiles() {
+        Map<String, String> found = new TreeMap<>();
+        database.views().forEach((name, view) -> {
+            String path = NewFiles.stem("views", name) + ProjectFiles.ENDING;
+            if (textOf(path).replace("\r\n", "\n").equals(NewFiles.fileOf(texts.materialized(view)))) {
+                found.put(name, path);
+            }
+        });
+        return found;
     }
 
     private Map<String, Set<String>> missingFunctions() {

@@ -2,7 +2,8 @@ package io.millrace.app.foreign;
 
 import io.millrace.base.RowPolicy;
 import io.millrace.base.SearchPath;
-import io.millrace.connect.feed.ForeignAccess.Policy;
+import io.millrace.connect.feed.ForeignAccess.Kind;
+import io.millrace.connect.feed.ForeignAccess.Relation;
 import io.millrace.connect.feed.ForeignSchema.View;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,16 +17,21 @@ import java.util.stream.Collectors;
 
 /** Derives the policies that give a view's readers the rows which they would compute from their own rows of its tables. */
 final class ViewPolicies {
+    private final AccessCatalog database;
     private final PolicyInputs inputs;
-    private final Map<String, View> views = new HashMap<>();
+    private final Map<String, View> views;
     private final Map<String, Set<String>> protectedTables = new HashMap<>();
 
-    ViewPolicies(PolicyInputs inputs, List<View> all) {
+    ViewPolicies(DatabaseDefinitions definitions, PolicyInputs inputs) {
+        this.database = definitions.access();
         this.inputs = inputs;
-        all.forEach(view -> views.put(SearchPath.qualified(view.schema(), view.name()), view));
+        this.views = definitions.views();
     }
 
-    /** The tables with row-level security that a relation is, or reads at any depth. */
+    /**
+     * The tables that a relation is, or reads at any depth, under the policies of its reader. {@link ReadDemands} decides about those that it
+     * reads as an owner or in a function.
+     */
     Set<String> protectedTables(String name) {
         Set<String> known = protectedTables.get(name);
         if (known != null) {
@@ -34,23 +40,22 @@ final class ViewPolicies {
         Set<String> found = new TreeSet<>();
         protectedTables.put(name, found); // which ends a cycle
         View view = views.get(name);
+        Relation relation = database.relations().get(name);
         if (view != null) {
-            try {
-                reads(view).forEach(input -> found.addAll(protectedTables(input)));
-                inputs.readByCalls(new PrintedSql(view.query())).forEach(input -> found.addAll(protectedTables(input)));
-            } catch (NotEnforceableException e) { // it could read any table
-                found.addAll(inputs.protectedTables());
-            }
-        } else if (inputs.relations().containsKey(name) && inputs.relation(name).policies() != null) {
+            DatabaseDefinitions.inputsOf(view).stream()
+                    .filter(input -> isFiltered(input, view))
+                    .forEach(input -> found.addAll(protectedTables(input)));
+        } else if (relation != null && relation.policies() != null) {
             found.add(name);
         }
         return found;
     }
 
-    private static List<String> reads(View view) {
-        return view.reads().stream()
-                .map(name -> name.replaceFirst("^public\\.", ""))
-                .toList();
+    /** Whether the reader of a view gets one of its inputs under its own policies. */
+    private boolean isFiltered(String input, View view) {
+        Kind kind = database.relation(DatabaseDefinitions.nameOf(view)).kind();
+        return (kind == Kind.INVOKER_VIEW || (kind == Kind.VIEW && views.containsKey(input)))
+                && !protectedTables(input).isEmpty();
     }
 
     /**
@@ -58,21 +63,21 @@ final class ViewPolicies {
      *
      * @throws NotEnforceableException if no policies would do
      */
-    List<Policy> of(String name, PolicyInputs.Needs needs) {
+    List<ImportedPolicy> of(String name, PolicyInputs.Needs needs) {
         View view = views.get(name);
         if (view == null) {
-            List<Policy> own = inputs.policiesOf(name, needs);
-            if (own.stream().allMatch(Policy::isRestrictive)) {
+            List<ImportedPolicy> own = inputs.policiesOf(name, needs);
+            if (own.stream().allMatch(ImportedPolicy::isRestrictive)) {
                 throw new NotEnforceableException("No policy of " + name + " lets anyone read it");
             }
             return own;
         }
-        List<Policy> all = new ArrayList<>();
+        List<ImportedPolicy> all = new ArrayList<>();
         for (ViewLineage.Input input : protectedInputs(view)) {
-            List<Policy> moved = of(input.relation(), needs).stream()
+            List<ImportedPolicy> moved = of(input.relation(), needs).stream()
                     .map(policy -> moved(policy, input, view))
                     .toList();
-            for (Policy policy : all.isEmpty() ? moved : asRestrictions(moved, all, input.relation())) {
+            for (ImportedPolicy policy : all.isEmpty() ? moved : asRestrictions(moved, all, input.relation())) {
                 all.add(withFreeName(policy, all));
             }
         }
@@ -83,16 +88,16 @@ final class ViewPolicies {
     private List<ViewLineage.Input> protectedInputs(View view) {
         PrintedSql query = new PrintedSql(view.query());
         List<ViewLineage.Input> found = ViewLineage.inputs(view.query()).stream()
-                .filter(input -> !protectedTables(input.relation()).isEmpty())
+                .filter(input -> isFiltered(input.relation(), view))
                 .toList();
         List<String> others =
-                new ArrayList<>(query.relations(SearchPath.DEFAULT.schemas(), inputs.relations()::containsKey));
-        reads(view).stream().filter(read -> !others.contains(read)).forEach(others::add);
+                new ArrayList<>(query.relations(SearchPath.DEFAULT.schemas(), database.relations()::containsKey));
+        DatabaseDefinitions.inputsOf(view).stream()
+                .filter(read -> !others.contains(read))
+                .forEach(others::add);
         found.forEach(input -> others.remove(input.relation()));
-        others.addAll(inputs.readByCalls(query));
-        Optional<String> hidden = others.stream()
-                .filter(other -> !protectedTables(other).isEmpty())
-                .findFirst();
+        Optional<String> hidden =
+                others.stream().filter(other -> isFiltered(other, view)).findFirst();
         if (hidden.isPresent()) {
             throw new NotEnforceableException(
                     "A row of " + view.name() + " can depend on rows of " + hidden.get()
@@ -101,23 +106,24 @@ final class ViewPolicies {
         return found;
     }
 
-    private Policy moved(Policy policy, ViewLineage.Input input, View view) {
+    private ImportedPolicy moved(ImportedPolicy policy, ViewLineage.Input input, View view) {
         String condition = new PrintedSql(policy.condition())
-                .movedTo(inputs.relation(input.relation()).name(), view.name(), column -> Optional.ofNullable(
+                .movedTo(database.relation(input.relation()).name(), view.name(), column -> Optional.ofNullable(
                                 input.columns().get(column))
                         .orElseThrow(() -> new NotEnforceableException(
                                 "Policy \"" + policy.name() + "\" needs the column " + column + " of "
                                         + input.relation() + ", which " + view.name() + " does not have")));
-        return new Policy(policy.name(), policy.isRestrictive(), policy.roles(), condition);
+        return new ImportedPolicy(policy.name(), policy.isRestrictive(), policy.roles(), condition);
     }
 
     /** A row of a join has to pass the policies of each table, so the permissive ones of a further table become one restrictive policy. */
-    private static List<Policy> asRestrictions(List<Policy> further, List<Policy> earlier, String relation) {
+    private static List<ImportedPolicy> asRestrictions(
+            List<ImportedPolicy> further, List<ImportedPolicy> earlier, String relation) {
         Set<String> readers = new TreeSet<>();
         earlier.stream().filter(policy -> !policy.isRestrictive()).forEach(policy -> readers.addAll(policy.roles()));
-        List<Policy> all =
-                new ArrayList<>(further.stream().filter(Policy::isRestrictive).toList());
-        List<Policy> permissive =
+        List<ImportedPolicy> all = new ArrayList<>(
+                further.stream().filter(ImportedPolicy::isRestrictive).toList());
+        List<ImportedPolicy> permissive =
                 further.stream().filter(policy -> !policy.isRestrictive()).toList();
         if (!permissive.stream()
                 .allMatch(policy -> policy.roles().contains(RowPolicy.PUBLIC)
@@ -125,7 +131,7 @@ final class ViewPolicies {
             throw new NotEnforceableException(
                     "It joins " + relation + " with a table whose policies are for other roles");
         }
-        all.add(new Policy(
+        all.add(new ImportedPolicy(
                 "rows of " + relation,
                 true,
                 List.of(RowPolicy.PUBLIC),
@@ -135,13 +141,13 @@ final class ViewPolicies {
         return all;
     }
 
-    static Policy withFreeName(Policy policy, List<Policy> others) {
+    private static ImportedPolicy withFreeName(ImportedPolicy policy, List<ImportedPolicy> others) {
         Set<String> taken = new HashSet<>();
         others.forEach(other -> taken.add(other.name()));
         String name = policy.name();
         for (int n = 2; taken.contains(name); n++) {
             name = policy.name() + "_" + n;
         }
-        return new Policy(name, policy.isRestrictive(), policy.roles(), policy.condition());
+        return new ImportedPolicy(name, policy.isRestrictive(), policy.roles(), policy.condition());
     }
 }

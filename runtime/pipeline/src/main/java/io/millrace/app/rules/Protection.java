@@ -3,6 +3,8 @@ package io.millrace.app.rules;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.base.RowPolicy;
+import io.millrace.base.privileges.Privileges;
+import io.millrace.base.privileges.RelationPrivileges;
 import io.millrace.base.privileges.Roles;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -35,14 +37,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param known the served tables of the last files without an error in their policies
  * @param tables by name, also those that have left the project, since their topics remain
+ * @param withheld by name, the imported views that their databases have restricted
  */
-public record Protection(int format, Set<String> known, Map<String, Table> tables, AcceptedPrivileges privileges) {
+public record Protection(
+        int format,
+        Set<String> known,
+        Map<String, Table> tables,
+        AcceptedPrivileges privileges,
+        Map<String, Withheld> withheld) {
     /** Beside the folder with the state of the pipelines. */
     private static final String FILE = "policies.json";
 
-    private static final int FORMAT = 3;
+    private static final int FORMAT = 4;
 
-    public static final Protection NONE = new Protection(FORMAT, Set.of(), Map.of(), AcceptedPrivileges.NONE);
+    public static final Protection NONE = new Protection(FORMAT, Set.of(), Map.of(), AcceptedPrivileges.NONE, Map.of());
 
     /**
      * @param definition the {@linkplain ProjectPolicies#definitionOf SQL} with which the policies were accepted; empty if that is not known
@@ -60,6 +68,8 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
         known = Collections.unmodifiableSet(new TreeSet<>(known));
         tables = Collections.unmodifiableMap(new TreeMap<>(tables));
         privileges = Objects.requireNonNullElse(privileges, AcceptedPrivileges.NONE); // the formats before 3 have none
+        withheld = Collections.unmodifiableMap(
+                new TreeMap<>(Objects.requireNonNullElse(withheld, Map.of()))); // nor those before 4
     }
 
     /** Empty if there is no such file. */
@@ -92,7 +102,7 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
                 .filter(files::isServed)
                 .forEach(name -> tables.put(
                         name, new Table(files.topicOf(name), files.policiesOf(name), files.definitionOf(name))));
-        return new Protection(FORMAT, files.servedTables(), tables, AcceptedPrivileges.NONE);
+        return new Protection(FORMAT, files.servedTables(), tables, AcceptedPrivileges.NONE, Map.of());
     }
 
     /**
@@ -101,8 +111,8 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
      * @param running the definition whose rows a table has; empty if that is not known
      */
     public Protection declare(ProjectPolicies files, UnaryOperator<String> running) {
-        Protection next =
-                new Protection(FORMAT, files.errors().isEmpty() ? files.servedTables() : known, tables, privileges);
+        Protection next = new Protection(
+                FORMAT, files.errors().isEmpty() ? files.servedTables() : known, tables, privileges, withheld);
         for (String name : files.secured()) {
             if (files.isServed(name) && !files.of(name).isEmpty() && !tables.containsKey(name)) {
                 next = next.with(
@@ -122,11 +132,24 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
 
     /** See {@link AcceptedPrivileges#declare}. */
     public Protection declarePrivileges(ProjectPolicies files, UnaryOperator<String> running) {
-        return withPrivileges(accepted -> accepted.declare(files.privileges(), running));
+        AcceptedPrivileges declared = privileges.declare(files.privileges(), running);
+        Map<String, Withheld> left = new TreeMap<>(withheld);
+        left.entrySet()
+                .removeIf(each -> each.getValue().isLifted()
+                        && !declared.edited(files.privileges()).contains(each.getKey()));
+        return new Protection(FORMAT, known, tables, declared, left);
+    }
+
+    /** @param isReplaced whether an earlier restriction is lifted unless it is found again */
+    public Protection withholding(Map<String, Withheld> found, Predicate<Withheld> isReplaced) {
+        Map<String, Withheld> all = new TreeMap<>(withheld);
+        all.replaceAll((name, earlier) -> isReplaced.test(earlier) ? earlier.lifted() : earlier);
+        all.putAll(found);
+        return new Protection(FORMAT, known, tables, privileges, all);
     }
 
     public Protection withPrivileges(UnaryOperator<AcceptedPrivileges> change) {
-        return new Protection(FORMAT, known, tables, change.apply(privileges));
+        return new Protection(FORMAT, known, tables, change.apply(privileges), withheld);
     }
 
     /** The tables whose SQL has changed since their policies were accepted. */
@@ -218,7 +241,7 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
         } else {
             changed.put(name, table);
         }
-        return new Protection(FORMAT, known, changed, privileges);
+        return new Protection(FORMAT, known, changed, privileges, withheld);
     }
 
     /** The privileges of these files must have been {@linkplain #declarePrivileges declared}. */
@@ -257,7 +280,13 @@ public record Protection(int format, Set<String> known, Map<String, Table> table
                 topics,
                 problems,
                 heldBack,
-                new PrivilegesInForce(privileges, files.privileges()).privileges());
+                withoutWithheld(new PrivilegesInForce(privileges, files.privileges()).privileges()));
+    }
+
+    private Privileges withoutWithheld(Privileges granted) {
+        Map<String, RelationPrivileges> limits = new HashMap<>();
+        withheld.forEach((name, each) -> limits.put(name, each.limit(granted.of(name), granted.roles())));
+        return granted.restrictedBy(limits);
     }
 
     /** A restriction for an unknown role may be meant for any reader. One that has left the files also applies to the new members of its roles. */

@@ -174,8 +174,10 @@ public final class ProjectLoop implements AutoCloseable {
                 factory.project().folder(),
                 factory.plans().runtime(),
                 factory.graph().drift(),
+                factory.policies()::change,
                 text -> notices.say(null, text));
         schemas = follower;
+        follower.withholdUnrecorded(factory.plans().catalog());
         Set<String> imported = follower.importMissing(factory.plans().catalog());
         List<ProjectWatcher.Change> all = imported.isEmpty() ? first : files.firstWith(imported);
         factory.project().states().pipelines().stream()

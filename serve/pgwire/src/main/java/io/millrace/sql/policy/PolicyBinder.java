@@ -18,7 +18,9 @@ import io.millrace.sql.plan.ReadCatalog;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
+import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
@@ -128,7 +130,7 @@ public final class PolicyBinder {
                     e.state() == SqlState.UNKNOWN_TABLE
                             ? "A policy can read only served tables, and plain views of them in PostgreSQL's dialect."
                             : e.hint());
-        } catch (Refusal | MillraceException | ValidationException e) {
+        } catch (Refusal | MillraceException | ValidationException | DateTimeException e) {
             return invalid(e, null);
         }
     }
@@ -164,7 +166,7 @@ public final class PolicyBinder {
                 definitions,
                 name -> name.equals(RowTest.TESTED) ? Optional.of(key.table) : tables.apply(name),
                 key.condition.path(),
-                Instant.EPOCH.atZone(ZoneOffset.UTC));
+                Instant.EPOCH.atZone(key.condition.zone() == null ? ZoneOffset.UTC : ZoneId.of(key.condition.zone())));
         catalog.bindPolicy();
         RowTest test = new RowTest(
                 new QuerySyntax(new Query.Select(

@@ -76,7 +76,7 @@ public record PolicyStatement(
                         name,
                         isRestrictive,
                         roles,
-                        new RowPolicy.Condition(using, SearchPath.DEFAULT, isSelectOnly, check)));
+                        new RowPolicy.Condition(using, SearchPath.DEFAULT, isSelectOnly, check, null)));
     }
 
     private static String condition(Tokens in) {
