@@ -1,9 +1,9 @@
 package io.millrace.connect.kafka;
 
-import io.millrace.base.Causes;
 import io.millrace.base.Threads;
 import io.millrace.dataflow.Steps;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.TransactionalWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +25,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -304,7 +303,7 @@ final class SharedProducer {
     private void abortOrEnd(TransactionalProducer producer, RuntimeException failure) {
         RuntimeException cause = failure;
         // An id that the broker has forgotten may have been fenced before that.
-        boolean isForgotten = Causes.root(failure) instanceof InvalidPidMappingException;
+        boolean isForgotten = TransactionalWriter.hasExpired(failure);
         if (!(failure instanceof TimeoutException
                 || failure instanceof InterruptException
                 || isForgotten

@@ -11,6 +11,7 @@ import io.millrace.kafka.LeaderGate;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.ProcessLead;
 import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.TransactionalWriter;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -25,7 +27,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,10 @@ final class SequenceTopic {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final KafkaClients clients;
+
+    // One of them, by whether this process was elected.
     private @Nullable Producer<byte[], byte[]> producer;
+    private @Nullable TransactionalWriter transactions;
 
     /** That of the producer. A standby creates this object before it leads. */
     private @Nullable ProcessLead lead;
@@ -56,7 +60,7 @@ final class SequenceTopic {
                 config.put(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, "1");
             }
             topics.create(new TopicSpec(InternalTopics.SEQUENCES, 1, config));
-            var unused = connect();
+            connect();
             CompactedTopic.awaitTransactions(clients, InternalTopics.SEQUENCES, TIMEOUT);
             Map<String, byte[]> values = new HashMap<>();
             CompactedTopic.readAll(clients, InternalTopics.SEQUENCES, record -> record.value())
@@ -83,11 +87,11 @@ final class SequenceTopic {
     void write(String name, byte @Nullable [] value) {
         ProducerRecord<byte[], byte[]> record = record(name, value);
         try {
-            Producer<byte[], byte[]> open = connect();
-            if (lead == null) {
-                open.send(record).get(); // limited by the delivery timeout
+            connect();
+            if (producer != null) {
+                producer.send(record).get(); // limited by the delivery timeout
             } else {
-                commitOrReconnect(record);
+                commit(List.of(record));
             }
         } catch (ExecutionException | KafkaException e) {
             throw failed(e);
@@ -96,54 +100,35 @@ final class SequenceTopic {
         }
     }
 
-    /** The broker forgets a transactional id that has been idle for long. */
-    private void commitOrReconnect(ProducerRecord<byte[], byte[]> record) {
-        try {
-            commit(List.of(record));
-        } catch (TimeoutException | InterruptException e) {
-            throw e;
-        } catch (KafkaException e) {
-            disconnect(Duration.ZERO);
-            commit(List.of(record));
-        }
-    }
-
     private void commit(List<ProducerRecord<byte[], byte[]>> records) {
-        Producer<byte[], byte[]> open = connect();
-        open.beginTransaction();
-        send(records);
-        open.commitTransaction();
-    }
-
-    private void send(List<ProducerRecord<byte[], byte[]>> records) {
-        for (ProducerRecord<byte[], byte[]> record : records) {
-            var unused = connect().send(record);
-        }
+        TransactionalWriter open = Objects.requireNonNull(transactions);
+        var unused = open.send(records::stream);
+        open.commit();
     }
 
     private static ProducerRecord<byte[], byte[]> record(String name, byte @Nullable [] value) {
         return new ProducerRecord<>(InternalTopics.SEQUENCES, 0, name.getBytes(StandardCharsets.UTF_8), value);
     }
 
-    private Producer<byte[], byte[]> connect() {
-        if (producer != null) {
-            return producer;
+    private void connect() {
+        if (producer != null || transactions != null) {
+            return;
         }
         lead = ProcessLead.current().orElse(null);
         if (lead == null) {
             producer = clients.producer(ProducerProfile.INTERACTIVE);
         } else {
-            producer = clients.transactional("millrace-sequences-" + lead.projectId(), TRANSACTION_TIMEOUT)
-                    .with(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, 5)
-                    .producer(ProducerProfile.INTERACTIVE);
-            producer.initTransactions();
+            transactions = new TransactionalWriter(
+                    clients.transactional("millrace-sequences-" + lead.projectId(), TRANSACTION_TIMEOUT)
+                            .with(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, 5),
+                    ProducerProfile.INTERACTIVE);
+            transactions.connect();
         }
-        return producer;
     }
 
     private SqlFailure failed(Exception cause) {
         if (lead != null) {
-            disconnect(Duration.ZERO); // the next producer settles the transaction
+            disconnect(); // the next producer settles the transaction
         }
         return new SqlFailure(
                 SqlState.SQL_UNAVAILABLE,
@@ -151,33 +136,37 @@ final class SequenceTopic {
                 "Try again.");
     }
 
-    private void disconnect(Duration timeout) {
+    private void disconnect() {
         Producer<byte[], byte[]> open = producer;
+        TransactionalWriter fencing = transactions;
         producer = null;
+        transactions = null;
         if (open != null) {
-            open.close(timeout);
+            open.close(CLOSE_TIMEOUT);
+        }
+        if (fencing != null) {
+            fencing.close();
         }
     }
 
     /** Writes some last values if the broker answers soon. */
     void closeWith(Map<String, byte[]> values) {
-        if (producer == null) {
-            return;
-        }
         List<ProducerRecord<byte[], byte[]>> records = values.entrySet().stream()
                 .map(each -> record(each.getKey(), each.getValue()))
                 .toList();
         try {
-            if (lead == null) {
-                send(records);
-            } else {
+            if (producer != null) {
+                for (ProducerRecord<byte[], byte[]> record : records) {
+                    var unused = producer.send(record);
+                }
+            } else if (transactions != null && lead != null) {
                 lead.gate().confirm(CLOSE_TIMEOUT);
                 commit(records);
             }
         } catch (KafkaException e) {
             // The sequences have a gap, as after a crash.
         } finally {
-            disconnect(CLOSE_TIMEOUT);
+            disconnect();
         }
     }
 }

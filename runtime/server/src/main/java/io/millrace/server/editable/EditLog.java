@@ -1,11 +1,11 @@
 package io.millrace.server.editable;
 
-import io.millrace.base.Causes;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.align.Member;
 import io.millrace.kafka.EpochHeaders;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.kafka.TransactionalWriter;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.server.project.ProjectGraph;
@@ -26,16 +26,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.KafkaException;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +43,6 @@ public final class EditLog {
 
     private static final String PIPELINE = TableOwners.EDITS_PREFIX + "*";
     private static final long POLL_MILLIS = 20;
-    private static final int ATTEMPTS = 3;
 
     private final ProjectGraph graph;
     private final LoggedEdits logged;
@@ -217,38 +212,28 @@ public final class EditLog {
 
     /** Uses the producer of the first table, whose next writer settles the transaction after a crash. */
     private Map<TableWriter, Long> writeTransaction(
-            Map<TableWriter, Collection<ProjectEdits.Change>> changes, long epoch) throws InterruptedException {
+            Map<TableWriter, Collection<ProjectEdits.Change>> changes, long epoch) {
         TableWriter first = changes.keySet().iterator().next();
         boolean isCommitting = false;
         try {
-            Producer<byte[], byte[]> producer = first.producer();
-            Map<TableWriter, Long> ends = null;
-            for (int attempt = 1; ends == null; attempt++) {
-                try {
-                    ends = send(producer, epoch, changes);
-                } catch (ExecutionException | KafkaException e) {
-                    if (attempt == ATTEMPTS || !(Causes.root(e) instanceof InvalidPidMappingException)) {
-                        throw e;
-                    }
-                    // Kafka forgets a transactional id that was idle for a week, and has then accepted nothing.
-                    first.close();
-                    producer = first.connect();
-                }
-            }
+            TransactionalWriter producer = first.producer();
+            Map<String, TransactionalWriter.Offsets> written = producer.send(() -> records(epoch, changes));
             isCommitting = true;
-            producer.commitTransaction();
+            producer.commit();
+            Map<TableWriter, Long> ends = new HashMap<>();
+            written.forEach((topic, offsets) -> changes.keySet().stream()
+                    .filter(writer -> writer.topic().equals(topic))
+                    .forEach(writer -> ends.put(writer, offsets.end())));
             return ends;
-        } catch (ExecutionException | RuntimeException e) {
+        } catch (RuntimeException e) {
             throw isCommitting
                     ? unknownOutcome("the broker did not confirm the write: " + e.getMessage())
                     : new SqlFailure(SqlState.IO_ERROR, "nothing was written: " + e.getMessage());
         }
     }
 
-    /** Sends the changes in a new transaction; returns the offset behind them in each table. */
-    private Map<TableWriter, Long> send(
-            Producer<byte[], byte[]> producer, long epoch, Map<TableWriter, Collection<ProjectEdits.Change>> changes)
-            throws ExecutionException, InterruptedException {
+    private Stream<ProducerRecord<byte[], byte[]>> records(
+            long epoch, Map<TableWriter, Collection<ProjectEdits.Change>> changes) {
         Map<String, Long> counts = new LinkedHashMap<>();
         Map<String, Long> lastEpochs = new HashMap<>();
         changes.forEach((writer, rows) -> {
@@ -256,19 +241,9 @@ public final class EditLog {
             lastEpochs.put(writer.topic(), writer.lastEpoch());
         });
         EpochHeaders headers = new EpochHeaders(writerId, epoch, counts, lastEpochs);
-        Map<TableWriter, Future<RecordMetadata>> last = new HashMap<>();
-        producer.beginTransaction();
-        changes.forEach((writer, rows) -> {
-            for (ProjectEdits.Change change : rows) {
-                last.put(writer, producer.send(headers.mark(writer.record(change))));
-            }
-        });
-        producer.flush();
-        Map<TableWriter, Long> ends = new HashMap<>();
-        for (Map.Entry<TableWriter, Future<RecordMetadata>> sent : last.entrySet()) {
-            ends.put(sent.getKey(), sent.getValue().get().offset() + 1);
-        }
-        return ends;
+        return changes.entrySet().stream()
+                .flatMap(table -> table.getValue().stream().map(table.getKey()::record))
+                .map(headers::mark);
     }
 
     /** There is no cut only for the moment in which a read holds the writer at its tick. */

@@ -11,6 +11,7 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.kafka.TransactionalWriter;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
@@ -33,7 +34,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -55,7 +55,7 @@ public final class TableWriter implements ProjectEdits.EditableTable {
     private volatile @Nullable TableRules rules;
 
     /** Null while closed, as after a failed transaction. */
-    private volatile @Nullable Producer<byte[], byte[]> producer;
+    private volatile @Nullable TransactionalWriter producer;
 
     /** The served table, once it was seen to have all that was written; null until then. */
     private volatile @Nullable ServedTable visible;
@@ -194,26 +194,23 @@ public final class TableWriter implements ProjectEdits.EditableTable {
         if (changes.isEmpty()) {
             return;
         }
-        producer().beginTransaction();
-        changes.forEach(change -> {
-            var unused = producer().send(record(change));
-        });
-        producer().commitTransaction();
+        var unused = producer().send(() -> changes.stream().map(this::record));
+        producer().commit();
         new TableCopy(clients.bootstrapServers()).sync(topic);
     }
 
     /** Fences any earlier writer of the table, and settles its last transaction. */
-    Producer<byte[], byte[]> connect() {
-        Producer<byte[], byte[]> created = clients.transactional("millrace-edits-" + name, TIMEOUT.multipliedBy(2))
-                .with(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT.toMillis())
-                .with(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT.toMillis())
-                .producer(ProducerProfile.TRANSACTIONAL_SINK);
+    void connect() {
+        TransactionalWriter created = new TransactionalWriter(
+                clients.transactional("millrace-edits-" + name, TIMEOUT.multipliedBy(2))
+                        .with(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT.toMillis())
+                        .with(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT.toMillis()),
+                ProducerProfile.TRANSACTIONAL_SINK);
         producer = created;
-        created.initTransactions();
-        return created;
+        created.connect();
     }
 
-    Producer<byte[], byte[]> producer() {
+    TransactionalWriter producer() {
         return Objects.requireNonNull(producer, "the table was closed");
     }
 
@@ -255,10 +252,10 @@ public final class TableWriter implements ProjectEdits.EditableTable {
     }
 
     public void close() {
-        Producer<byte[], byte[]> open = producer;
+        TransactionalWriter open = producer;
         producer = null;
         if (open != null) {
-            open.close(Duration.ZERO);
+            open.close();
         }
     }
 }

@@ -2,14 +2,13 @@ package io.millrace.registry.store;
 
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.TransactionalWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.clients.producer.Producer;
+import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
@@ -25,7 +24,7 @@ final class TopicWriter implements AutoCloseable {
     /** A broker answers UNKNOWN_SERVER_ERROR to a commit while it is fencing the producer. The client keeps only the text. */
     private static final String COMMIT_WHILE_FENCED = "EndTxnResponse: The server experienced an unexpected error";
 
-    private final Producer<byte[], byte[]> producer;
+    private final TransactionalWriter writer;
 
     /** Another registry writes now. */
     static final class OvertakenException extends Exception {
@@ -38,11 +37,12 @@ final class TopicWriter implements AutoCloseable {
 
     /** From here on nothing is written that others have decided before. */
     TopicWriter(KafkaClients clients, Duration timeout) throws OvertakenException {
-        producer = clients.transactional(TRANSACTIONS, timeout)
-                .with(ProducerConfig.MAX_BLOCK_MS_CONFIG, timeout.toMillis())
-                .producer(ProducerProfile.INTERACTIVE);
+        writer = new TransactionalWriter(
+                clients.transactional(TRANSACTIONS, timeout)
+                        .with(ProducerConfig.MAX_BLOCK_MS_CONFIG, timeout.toMillis()),
+                ProducerProfile.INTERACTIVE);
         try {
-            producer.initTransactions();
+            writer.connect();
         } catch (KafkaException e) {
             close();
             throw explained(e);
@@ -50,23 +50,19 @@ final class TopicWriter implements AutoCloseable {
     }
 
     /** Writes all records or none; the offset behind them. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the commit fails if one of them did
     long write(List<TopicRecord> records) throws OvertakenException {
-        AtomicLong end = new AtomicLong();
         try {
-            producer.beginTransaction();
-            for (TopicRecord record : records) {
-                byte[] value = record.value() == null ? null : TopicRecord.bytes(record.value());
-                producer.send(
-                        new ProducerRecord<>(SchemasTopic.NAME, 0, TopicRecord.bytes(record.key()), value),
-                        (written, failure) -> {
-                            if (written != null) {
-                                end.set(written.offset() + 1);
-                            }
-                        });
-            }
-            producer.commitTransaction();
-            return end.get();
+            Map<String, TransactionalWriter.Offsets> written = writer.sendOnce(records.stream()
+                    .map(record -> new ProducerRecord<>(
+                            SchemasTopic.NAME,
+                            0,
+                            TopicRecord.bytes(record.key()),
+                            record.value() == null ? null : TopicRecord.bytes(record.value()))));
+            writer.commit();
+            return written.values().stream()
+                    .mapToLong(TransactionalWriter.Offsets::end)
+                    .max()
+                    .orElse(0);
         } catch (KafkaException e) {
             throw explained(e);
         }
@@ -76,7 +72,7 @@ final class TopicWriter implements AutoCloseable {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ProducerFencedException
                     || cause instanceof InvalidProducerEpochException
-                    || cause instanceof InvalidPidMappingException // the broker has forgotten an idle transactional id
+                    || TransactionalWriter.hasExpired(cause)
                     || cause instanceof InvalidTxnStateException // the other's start has aborted this transaction
                     || cause instanceof TransactionAbortableException
                     || String.valueOf(cause.getMessage()).contains(COMMIT_WHILE_FENCED)) {
@@ -88,6 +84,6 @@ final class TopicWriter implements AutoCloseable {
 
     @Override
     public void close() {
-        producer.close(Duration.ZERO);
+        writer.close();
     }
 }

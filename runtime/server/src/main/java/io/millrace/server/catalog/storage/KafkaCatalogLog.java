@@ -12,6 +12,7 @@ import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.TopicScanner;
+import io.millrace.kafka.TransactionalWriter;
 import io.millrace.server.catalog.CatalogLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -41,13 +43,17 @@ import org.slf4j.LoggerFactory;
 public final class KafkaCatalogLog implements CatalogLog {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaCatalogLog.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final String CLOSED = "this process no longer runs the project";
 
     private final KafkaClients clients;
     private final boolean isEmbedded;
     private final Path keyFile;
     private final CatalogKey key;
     private final TopicPartition partition;
+    // One of them, by the kind of broker.
     private volatile @Nullable Producer<byte[], byte[]> producer;
+    private volatile @Nullable TransactionalWriter transactions;
+
     private volatile boolean isClosed;
 
     /** @param home the folder with {@link CatalogKey#FILE} */
@@ -82,7 +88,7 @@ public final class KafkaCatalogLog implements CatalogLog {
             if (!topics.list().contains(partition.topic())) {
                 return List.of();
             } else if (fences) {
-                var unused = connect();
+                connect();
             }
             return read(topics.describe(partition.topic()));
         } catch (IOException | KafkaException | BrokerException e) {
@@ -109,7 +115,8 @@ public final class KafkaCatalogLog implements CatalogLog {
     @Override
     public void append(byte[] entry, boolean replacesEarlier) {
         try {
-            long offset = write(connect(), EntryChunks.split(key, entry));
+            connect();
+            long offset = write(EntryChunks.split(key, entry));
             if (replacesEarlier && offset > 0) {
                 deleteBefore(offset);
             }
@@ -123,21 +130,22 @@ public final class KafkaCatalogLog implements CatalogLog {
     }
 
     /** Returns the offset of the first chunk. */
-    private long write(Producer<byte[], byte[]> writer, List<byte[]> chunks)
-            throws ExecutionException, InterruptedException {
-        if (!isEmbedded) {
-            writer.beginTransaction();
+    private long write(List<byte[]> chunks) throws IOException, ExecutionException, InterruptedException {
+        List<ProducerRecord<byte[], byte[]>> records = chunks.stream()
+                .map(chunk -> new ProducerRecord<byte[], byte[]>(partition.topic(), 0, null, chunk))
+                .toList();
+        TransactionalWriter fencing = transactions;
+        Producer<byte[], byte[]> plain = producer;
+        if (fencing != null) {
+            Map<String, TransactionalWriter.Offsets> written = fencing.send(records::stream);
+            fencing.commit();
+            return Objects.requireNonNull(written.get(partition.topic())).first();
+        } else if (plain == null) {
+            throw new IOException(CLOSED);
         }
         long first = Long.MAX_VALUE;
-        for (byte[] chunk : chunks) {
-            first = Math.min(
-                    first,
-                    writer.send(new ProducerRecord<>(partition.topic(), 0, null, chunk))
-                            .get()
-                            .offset());
-        }
-        if (!isEmbedded) {
-            writer.commitTransaction();
+        for (ProducerRecord<byte[], byte[]> record : records) {
+            first = Math.min(first, plain.send(record).get().offset());
         }
         return first;
     }
@@ -152,12 +160,11 @@ public final class KafkaCatalogLog implements CatalogLog {
         }
     }
 
-    private Producer<byte[], byte[]> connect() throws IOException {
-        Producer<byte[], byte[]> open = producer;
+    private void connect() throws IOException {
         if (isClosed) {
-            throw new IOException("this process no longer runs the project");
-        } else if (open != null) {
-            return open;
+            throw new IOException(CLOSED);
+        } else if (producer != null || transactions != null) {
+            return;
         } else if (!Files.exists(keyFile)) {
 
             AtomicFile.writeOwnerOnly(keyFile, key.text());
@@ -173,15 +180,17 @@ public final class KafkaCatalogLog implements CatalogLog {
                                     .with(TopicConfig.SEGMENT_BYTES_CONFIG, Integer.toString(4 << 20))
                             : topic);
         }
-        open = (isEmbedded ? clients : clients.transactional("millrace-catalog-" + key.id(), TIMEOUT.multipliedBy(6)))
-                .with(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT.toMillis())
-                .with(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, 5)
-                .producer(ProducerProfile.INTERACTIVE);
-        producer = open;
-        if (!isEmbedded) {
-            open.initTransactions();
+        KafkaClients writing = clients.with(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT.toMillis())
+                .with(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, 5);
+        if (isEmbedded) {
+            producer = writing.producer(ProducerProfile.INTERACTIVE);
+        } else {
+            TransactionalWriter created = new TransactionalWriter(
+                    writing.transactional("millrace-catalog-" + key.id(), TIMEOUT.multipliedBy(6)),
+                    ProducerProfile.INTERACTIVE);
+            transactions = created;
+            created.connect();
         }
-        return open;
     }
 
     private MillraceException failed(String verb, Exception cause) {
@@ -196,13 +205,18 @@ public final class KafkaCatalogLog implements CatalogLog {
 
     private void disconnect() {
         Producer<byte[], byte[]> open = producer;
+        TransactionalWriter fencing = transactions;
         producer = null;
+        transactions = null;
+        boolean isInterrupted = Thread.interrupted();
         if (open != null) {
-            boolean isInterrupted = Thread.interrupted();
             open.close(Duration.ZERO);
-            if (isInterrupted) {
-                Thread.currentThread().interrupt();
-            }
+        }
+        if (fencing != null) {
+            fencing.close();
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 
