@@ -18,12 +18,15 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the partitions of a source whose leaders do not respond. A reader cannot tell such a partition from one without new events, as long as
  * another broker responds. So the end offset of each partition that has not advanced is requested in the background. Thread-safe.
  */
 final class LeaderProbe {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderProbe.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Duration INTERVAL_AFTER_FAILURE = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -64,7 +67,19 @@ final class LeaderProbe {
     }
 
     private void schedule(Duration delay) {
-        next = TIMER.schedule(this::probe, delay.toMillis(), TimeUnit.MILLISECONDS);
+        next = TIMER.schedule(() -> orRetry(this::probe), delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Each step schedules the next, so one that fails would end the probing. */
+    private synchronized void orRetry(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            if (!isClosed) {
+                LOG.warn("The leaders of partitions on {} cannot be probed.", properties.bootstrapServers(), e);
+                schedule(INTERVAL);
+            }
+        }
     }
 
     private synchronized void probe() {
@@ -81,7 +96,8 @@ final class LeaderProbe {
         idle.keySet().forEach(split -> request.put(split.partition(), OffsetSpec.latest()));
         ListOffsetsResult ends =
                 admin.admin().listOffsets(request, new ListOffsetsOptions().timeoutMs((int) TIMEOUT.toMillis()));
-        var unused = ends.all().whenComplete((offsets, error) -> TIMER.execute(() -> record(idle, ends)));
+        var unused =
+                ends.all().whenComplete((offsets, error) -> TIMER.execute(() -> orRetry(() -> record(idle, ends))));
     }
 
     private synchronized void record(Map<PartitionSplit, Long> idle, ListOffsetsResult ends) {
