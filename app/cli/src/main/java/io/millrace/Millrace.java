@@ -15,9 +15,8 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.registry.http.RegistryOptions;
+import io.millrace.server.project.StandardPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -57,8 +56,8 @@ public final class Millrace implements AutoCloseable {
     private @Nullable SchemaRegistry registry;
 
     private Millrace(Map<String, String> given) {
-        port = freePort();
-        registryPort = freePort();
+        port = StandardPorts.freePort();
+        registryPort = StandardPorts.freePort();
         variables = new HashMap<>(Map.of(BROKER, address(), REGISTRY, "http://localhost:" + registryPort));
         variables.putAll(given);
         runtime = PipelineRuntime.create(address(), terminal);
@@ -141,14 +140,6 @@ public final class Millrace implements AutoCloseable {
 
     private String address() {
         return "localhost:" + port;
-    }
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new MillraceException(ErrorCode.IN_USE, "This machine has no free port: " + e.getMessage(), null, e);
-        }
     }
 
     @Override

@@ -48,7 +48,8 @@ class FailoverTest {
                 assertThat(db.run(book(2) + COUNT)).isEqualTo("1 0 [2]");
                 signal("-CONT", first);
                 assertThat(old.run(book(3))).isNotEqualTo("1");
-                assertThat(first.await(Await.LIMIT)).isEqualTo(1);
+                assertThat(Files.readAllLines(Path.of("../../dev/distribution/src/main/files/debian/millrace.service")))
+                        .contains("RestartPreventExitStatus=" + first.await(Await.LIMIT));
                 assertThat(first.err()).contains("Another process has taken over the project");
                 assertThat(db.run(book(4) + COUNT)).isEqualTo("1 0 [3]");
             }

@@ -24,6 +24,7 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlError;
 import io.millrace.server.project.FolderClaim;
 import io.millrace.server.project.Journal;
+import io.millrace.server.project.StandardPorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -82,7 +83,7 @@ final class DeployCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             description =
                     "Kafka brokers that the cluster can reach; the SQL sees them as $${BROKER}. Default: those of the"
-                            + " running millrace up, else localhost:9092.")
+                            + " running millrace up, or localhost:9092 outside a project.")
     private @Nullable String broker;
 
     @Mixin
@@ -373,7 +374,7 @@ final class DeployCommand implements Callable<Integer> {
         String deployed = HERE.equals(place) && FolderClaim.find(folder).isEmpty()
                 ? DeployedPipelines.brokerOf(folder, name)
                 : null;
-        return deployed == null ? FolderClaim.broker(folder) : deployed;
+        return deployed == null ? StandardPorts.broker(folder) : deployed;
     }
 
     private boolean agrees(String harm, Consumer<String> notices) {

@@ -4,10 +4,10 @@ import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.backbone.BrokerOptions;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.result.PlannedScript;
+import java.util.Collections;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * start in this process if none listens; whoever reads files never waits for Kafka.
  */
 final class LogWhenNeeded implements AutoCloseable {
-    private static final Set<String> STANDARD_ADDRESSES =
-            Set.of("localhost:" + BrokerOptions.KAFKA_PORT, "127.0.0.1:" + BrokerOptions.KAFKA_PORT);
-
     private final LogOptions options;
     private final Terminal terminal;
     private @Nullable KafkaLog opened;
@@ -29,19 +26,22 @@ final class LogWhenNeeded implements AutoCloseable {
         this.terminal = terminal;
     }
 
-    /** Sees to it that what the plan needs is there, if its tables name the standard addresses of this machine. */
+    /** Sees to it that what the plan needs is there, if its tables name the addresses that the options have chosen. */
     synchronized void openFor(PlannedScript script, PipelineRuntime runtime) {
         openLogFor(runtime.brokers(script));
         if (registry == null
                 && !options.isRegistryGiven()
-                && SchemaRegistry.isAskedBy(script, SchemaRegistry.STANDARD_URL)) {
-            registry = SchemaRegistry.localOrEmbedded(options.address());
+                && SchemaRegistry.isAskedBy(script, SchemaRegistry.urlOf(options.registryPort()))) {
+            registry = SchemaRegistry.localOrEmbedded(options.address(), options.registryPort());
         }
     }
 
     private void openLogFor(Set<String> brokers) {
-        boolean isOurs = !options.isGiven() && brokers.stream().anyMatch(STANDARD_ADDRESSES::contains);
-        if (opened != null || !isOurs) {
+        if (opened != null || options.isGiven()) {
+            return;
+        }
+        int port = options.brokerPort();
+        if (Collections.disjoint(brokers, Set.of("localhost:" + port, "127.0.0.1:" + port))) {
             return;
         }
         KafkaLog log = options.open(terminal);
@@ -49,7 +49,7 @@ final class LogWhenNeeded implements AutoCloseable {
         if (log.isOnOtherPort()) {
             throw new MillraceException(
                     ErrorCode.IN_USE,
-                    "Port " + BrokerOptions.KAFKA_PORT + " is taken, and not by a Kafka broker",
+                    "Port " + port + " is taken, and not by a Kafka broker",
                     "Free the port, or name a broker with --broker HOST:PORT.",
                     null);
         }

@@ -9,7 +9,7 @@ import io.millrace.serve.ServeOptions;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.table.RowPolicies;
-import io.millrace.server.project.FolderClaim;
+import io.millrace.server.project.StandardPorts;
 import io.millrace.server.replica.Replica;
 import java.net.URI;
 import java.nio.file.Files;
@@ -39,7 +39,8 @@ final class ServeCommand implements Callable<Integer> {
     @Option(
             names = "--broker",
             paramLabel = "HOST:PORT",
-            description = "Kafka brokers. Default: those of the running millrace up, else localhost:9092.")
+            description =
+                    "Kafka brokers. Default: those of the running millrace up, or localhost:9092 outside a project.")
     private @Nullable String bootstrapServers;
 
     @Mixin
@@ -76,7 +77,7 @@ final class ServeCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Terminal terminal = new Terminal();
         HttpAddress address = page.address(HERE);
-        String brokers = login.brokers(bootstrapServers).orElseGet(() -> FolderClaim.broker(HERE));
+        String brokers = login.brokers(bootstrapServers).orElseGet(() -> StandardPorts.broker(HERE));
         AtomicReference<@Nullable Replica> loaded = new AtomicReference<>();
         try (Publisher publisher = new Publisher(brokers, null, () -> null, () -> RowPolicies.NONE);
                 Serving serving = Serving.prepare(

@@ -17,8 +17,7 @@ final class ServiceLogOptions {
     @Option(
             names = "--broker",
             paramLabel = "HOST:PORT",
-            description =
-                    "Kafka brokers; the SQL sees them as $${BROKER}. Default: the broker on localhost:9092 if there is one, else the embedded broker.")
+            description = "Kafka brokers; the SQL sees them as $${BROKER}. Default: the embedded broker.")
     private @Nullable String bootstrapServers;
 
     @Mixin
@@ -27,13 +26,13 @@ final class ServiceLogOptions {
     @Option(
             names = "--broker-port",
             paramLabel = "PORT",
-            description = "Start the embedded broker on this port; a free port is used if it is taken.")
+            description = "Port of the embedded broker; a free port is used if it is taken. Default: 9092.")
     private @Nullable Integer port;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Start the embedded broker, with its log in this folder. Default: FOLDER/.millrace/broker.")
+            description = "The folder for the embedded broker's log. Default: FOLDER/.millrace/broker.")
     private @Nullable Path dataDirectory;
 
     @Option(
@@ -76,10 +75,10 @@ final class ServiceLogOptions {
         if (external.isPresent()) {
             return KafkaLog.external(external.get());
         }
-        Path data = data(project);
+        if (dataDirectory == null && port == null) {
+            BrokerFolder.requireRowsHere(project, Path.of(""));
+        }
         Outside outside = page.outside(project, outsidePort);
-        return dataDirectory == null && port == null
-                ? KafkaLog.localOrEmbedded(data, outside, terminal)
-                : KafkaLog.embedded(data, port == null ? BrokerOptions.KAFKA_PORT : port, outside, terminal);
+        return KafkaLog.embedded(data(project), port == null ? BrokerOptions.KAFKA_PORT : port, outside, terminal);
     }
 }

@@ -68,11 +68,15 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "1:the broker in this process has failed, or another process has taken over",
+            "1:the broker in this process has failed",
             "2:wrong use",
+            "3:another process has taken over; a restart without --standby would take the project back",
             "130, 143:stopped"
         })
 final class UpCommand implements Callable<Integer> {
+    /** The packaged systemd unit does not restart the server after this exit code. */
+    private static final int FENCED = 3;
+
     private static final long CHECK_INTERVAL_MILLIS = 500;
     /** Planning takes seconds; whoever waits for the address should not have to wait for a slow source as well. */
     private static final Duration START_LIMIT = Duration.ofSeconds(20);
@@ -247,7 +251,11 @@ final class UpCommand implements Callable<Integer> {
             try {
                 return run(claim, leadership, service, ready, address, said);
             } catch (RuntimeException e) {
-                throw leadership.isLost() ? Leadership.lost(e) : e;
+                if (!leadership.isLost()) {
+                    throw e;
+                }
+                ErrorReport.print(Leadership.lost(e), false, System.err);
+                return FENCED;
             }
         }
     }
@@ -400,6 +408,9 @@ final class UpCommand implements Callable<Integer> {
             @Nullable FolderClaim claim, Leadership leadership, @Nullable Stage ready, Terminal terminal)
             throws InterruptedException {
         KafkaLog kafka = log.open(folder, page, terminal);
+        if (claim != null) {
+            BrokerFolder.recordChoice(folder, kafka.isOwn());
+        }
         if (!kafka.isOwn()) { // so there is nothing to close after a failure
             ProjectLayout layout = layout(claim == null ? FolderClaim.marks(Path.of("")) : null);
             leadership.take(kafka.bootstrapServers(), layout, standby.waitsForLeader(), ready);

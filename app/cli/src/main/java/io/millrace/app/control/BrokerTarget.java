@@ -6,6 +6,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.server.project.FolderClaim;
+import io.millrace.server.project.StandardPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,8 @@ final class BrokerTarget {
     @Option(
             names = "--broker",
             paramLabel = "HOST:PORT",
-            description = "Kafka brokers. Default: those of the running millrace up, else localhost:9092.")
+            description =
+                    "Kafka brokers. Default: those of the running millrace up, or localhost:9092 outside a project.")
     private @Nullable String bootstrapServers;
 
     @Mixin
@@ -30,7 +32,7 @@ final class BrokerTarget {
     private FolderOption folder = new FolderOption();
 
     String address() {
-        return login.brokers(bootstrapServers).orElseGet(() -> FolderClaim.broker(folder.path()));
+        return login.brokers(bootstrapServers).orElseGet(() -> StandardPorts.broker(folder.path()));
     }
 
     /** Whether it was named, or a running server has one. */

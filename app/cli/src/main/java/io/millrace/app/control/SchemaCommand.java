@@ -9,6 +9,8 @@ import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.server.project.FolderClaim;
+import io.millrace.server.project.StandardPorts;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +42,8 @@ public final class SchemaCommand implements Callable<Integer> {
     @Option(
             names = "--registry",
             paramLabel = "URL",
-            description = "The schema registry. Default: that of the running millrace up, else http://localhost:8081.")
+            description =
+                    "The schema registry. Default: that of the running millrace up, or http://localhost:8081 outside a project.")
     private @Nullable String url;
 
     @Mixin
@@ -48,7 +51,7 @@ public final class SchemaCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        RegistryOptions options = options(url == null ? FolderClaim.registry(broker.folder()) : url);
+        RegistryOptions options = options(url == null ? ownRegistry() : url);
         SchemaRegistry registry = new SchemaRegistry(options);
         if (name == null) {
             registry.subjects().forEach(System.out::println);
@@ -66,6 +69,12 @@ public final class SchemaCommand implements Callable<Integer> {
         Optional<RegisteredSchema> key = latest(topic + "-key", registry, options);
         System.out.print(TableStatement.of(topic, schema, key));
         return 0;
+    }
+
+    private String ownRegistry() {
+        String found = FolderClaim.registry(broker.folder());
+        StandardPorts.requireNotForeign(URI.create(found).getPort(), broker.folder(), "--registry " + found);
+        return found;
     }
 
     /** @param withoutSchema thrown if the events do not help either */

@@ -4,17 +4,12 @@ import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
 import io.millrace.connect.commits.CommitLog;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The log that a pipeline works on: a broker that is there already, or one in this process. */
 public final class KafkaLog implements AutoCloseable {
-    private static final int CONNECT_TIMEOUT_MILLIS = 300;
 
     private final String bootstrapServers;
     private final @Nullable EmbeddedBroker broker;
@@ -75,26 +70,6 @@ public final class KafkaLog implements AutoCloseable {
                     "Port " + port + " is taken; the broker listens on " + broker.bootstrapServers() + " instead.");
         }
         return new KafkaLog(broker.bootstrapServers(), broker, commits, dataDirectory);
-    }
-
-    /** The broker on the standard port of this machine if one listens there, else one in this process. */
-    public static KafkaLog localOrEmbedded(Path dataDirectory, @Nullable Outside outside, Terminal terminal) {
-        if (listens(BrokerOptions.KAFKA_PORT)) {
-            return external("localhost:" + BrokerOptions.KAFKA_PORT);
-        }
-        KafkaLog log = embedded(dataDirectory, BrokerOptions.KAFKA_PORT, outside, terminal);
-        terminal.say("No Kafka broker was found on port " + BrokerOptions.KAFKA_PORT + ". Started the embedded one on "
-                + log.bootstrapServers() + ", with its data in " + dataDirectory + ".");
-        return log;
-    }
-
-    private static boolean listens(int port) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), CONNECT_TIMEOUT_MILLIS);
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     public String bootstrapServers() {

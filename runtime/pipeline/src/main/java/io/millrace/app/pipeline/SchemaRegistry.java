@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The schema registry that tables ask: one that somebody else runs, or one in this process, over the same log. */
 public final class SchemaRegistry implements AutoCloseable {
     /** Where a registry is looked for when nobody says where it is. */
-    public static final String STANDARD_URL = "http://localhost:" + RegistryOptions.PORT;
+    public static final String STANDARD_URL = urlOf(RegistryOptions.PORT);
 
     private final String url;
     private final @Nullable RegistryServer server;
@@ -53,12 +53,18 @@ public final class SchemaRegistry implements AutoCloseable {
         }
     }
 
-    /** Whoever listens on the standard port, else one in this process. */
-    public static SchemaRegistry localOrEmbedded(String bootstrapServers) {
-        RegistryServer server = RegistryServer.start(RegistryOptions.over(bootstrapServers));
+    /** The address of one on this machine. */
+    public static String urlOf(int port) {
+        return "http://localhost:" + port;
+    }
+
+    /** Whoever listens on the port, else one in this process. */
+    public static SchemaRegistry localOrEmbedded(String bootstrapServers, int port) {
+        RegistryServer server =
+                RegistryServer.start(new RegistryOptions(HttpAddress.onThisMachine(port), bootstrapServers));
         if (server.isOnOtherPort()) {
             server.close();
-            return external(STANDARD_URL);
+            return external(urlOf(port));
         }
         return new SchemaRegistry(server.url(), server);
     }
