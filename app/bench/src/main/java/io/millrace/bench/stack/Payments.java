@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -32,6 +33,7 @@ final class Payments {
     private final long[] totals;
     private final SplittableRandom random = new SplittableRandom(1);
     private final AtomicReference<Exception> failure = new AtomicReference<>();
+    private final AtomicLong acknowledgedProbes = new AtomicLong();
     private long sent;
 
     Payments(Producer<byte[], byte[]> producer, int accounts, int partitions) {
@@ -78,6 +80,8 @@ final class Payments {
                 (metadata, cause) -> {
                     if (cause != null) {
                         failure.compareAndSet(null, cause);
+                    } else if (account == PROBE) {
+                        acknowledgedProbes.incrementAndGet();
                     }
                 });
         sent++;
@@ -101,6 +105,11 @@ final class Payments {
 
     long probes() {
         return counts[PROBE];
+    }
+
+    /** From any thread. */
+    long acknowledgedProbes() {
+        return acknowledgedProbes.get();
     }
 
     /** How many rows of a table are wrong, missing or superfluous. A row is its account, count and total. */

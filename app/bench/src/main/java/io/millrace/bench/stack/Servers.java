@@ -34,6 +34,21 @@ final class Servers {
         }
     }
 
+    /** A new temporary folder in which a sync takes its time. Many systems keep {@code /tmp} in memory. */
+    static Path folderOnDisk() throws IOException {
+        for (Path parent : List.of(Path.of(System.getProperty("java.io.tmpdir")), Path.of("/var/tmp"))) {
+            if (Files.isWritable(parent)
+                    && !List.of("tmpfs", "ramfs").contains(Files.getFileStore(parent).type())) {
+                return Files.createTempDirectory(parent, "millrace-bench");
+            }
+        }
+        throw new MillraceException(
+                ErrorCode.UNAVAILABLE,
+                "No temporary folder is on a disk, so the results would leave out the broker's syncs",
+                "Name one with MILLRACE_JAVA_OPTIONS=-Djava.io.tmpdir=FOLDER.",
+                null);
+    }
+
     static Process start(ProcessBuilder command, Path log) throws IOException {
         return command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }

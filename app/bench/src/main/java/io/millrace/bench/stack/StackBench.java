@@ -33,7 +33,7 @@ public final class StackBench {
      */
     public List<StackResult> run(Class<?> program, @Nullable Path postgres) throws Exception {
         Path programs = LocalPostgres.find(postgres);
-        Path folder = Files.createTempDirectory("millrace-bench");
+        Path folder = Servers.folderOnDisk();
         try {
             return List.of(
                     measure(new MillraceStack(program, settings, folder, false)),
@@ -47,7 +47,7 @@ public final class StackBench {
     /** By stack, the delays of single events. The parameters are those of {@link #run}. */
     public Map<String, Delays> latency(Class<?> program, @Nullable Path postgres) throws Exception {
         Path programs = LocalPostgres.find(postgres);
-        Path folder = Files.createTempDirectory("millrace-bench");
+        Path folder = Servers.folderOnDisk();
         try {
             Map<String, Delays> delays = new LinkedHashMap<>();
             for (Stack stack : List.of(

@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 
-/** What the clients do to a running stack: warm it up, send flat out, send at a fixed rate, and check the table. */
+/**
+ * What the clients do to a running stack: warm it up, send flat out, send at a fixed rate, and check the table. A pipeline can read an event
+ * while the broker syncs it, so a probe's delay ends only when it is both visible and acknowledged.
+ */
 final class Workload {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -72,6 +75,7 @@ final class Workload {
         Duration duration = Duration.ofSeconds(settings.seconds());
         LongSupplier probe = () -> {
             payments.sendProbe();
+            payments.flush();
             return payments.probes();
         };
         Delays delays;
@@ -133,7 +137,7 @@ final class Workload {
         long seen = 0;
         while (seen < probes) {
             LockSupport.parkNanos(READ_INTERVAL_NANOS);
-            long arrived = reader.probes() - probesBefore;
+            long arrived = Math.min(reader.probes(), payments.acknowledgedProbes()) - probesBefore;
             long elapsedNanos = System.nanoTime() - startNanos;
             for (; seen < arrived; seen++) {
                 micros.recordValue(Math.max(0, elapsedNanos - seen * TICKS_PER_PROBE * TICK_NANOS) / 1000);

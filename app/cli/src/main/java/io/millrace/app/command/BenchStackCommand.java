@@ -7,6 +7,7 @@ import io.millrace.bench.stack.StackResult;
 import io.millrace.bench.stack.StackSettings;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.sql.plan.DuckDbLibrary;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Option;
             "CPU and memory of all servers are counted, and both tables are checked. Flink has heap state, object reuse, mini-batches,"
                     + " a checkpoint every 10 s and batched JDBC upserts. Millrace runs twice: with its defaults, and with the same mini-batches."
                     + " PostgreSQL must be installed; it runs in a temporary folder, without fsync."
+                    + " Only Millrace's broker syncs, and an event's delay includes its acknowledgement."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -87,6 +89,13 @@ final class BenchStackCommand implements Callable<Integer> {
         if (accounts < 1 || accounts > MAX_ACCOUNTS) {
             throw new MillraceException(
                     ErrorCode.USAGE, "--accounts must be from 1 to " + MAX_ACCOUNTS + ", not " + accounts);
+        }
+        if (!DuckDbLibrary.IS_INSTALLED) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "This benchmark needs DuckDB, which is not installed",
+                    "Run 'millrace install sql' first.",
+                    null);
         }
         StackSettings settings = new StackSettings(
                 events,
