@@ -130,7 +130,7 @@ class RightsMatrixTest {
                 Set.of(),
                 Access.open(folder),
                 false,
-                true,
+                HttpAddress.Trust.OWN_USER,
                 new BrowserAccess(TokenVerifier.ofSecret(Signatures.SECRET, null, null), Set.of(), true));
         PipelineStatus failed = new PipelineStatus(
                         "payroll",

@@ -9,6 +9,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.millrace.base.DiskSpace;
 import io.millrace.base.FileTrees;
+import io.millrace.base.PrivateFolder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -67,7 +68,7 @@ final class DataDirectory implements AutoCloseable {
             if (DiskSpace.of(path).isCritical()) {
                 Files.deleteIfExists(path.resolve(BALLAST_FILE));
             }
-            Files.createDirectories(path.resolve(KAFKA_FOLDER));
+            PrivateFolder.create(PrivateFolder.create(path).resolve(KAFKA_FOLDER));
             return new DataDirectory(path, wanted == null, lock(path));
         } catch (IOException e) {
             throw unwritable(path, e);

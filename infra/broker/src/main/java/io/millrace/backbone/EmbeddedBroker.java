@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import kafka.network.SocketServer;
 import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaApis;
@@ -155,8 +156,8 @@ public final class EmbeddedBroker implements AutoCloseable {
                 };
         synchronized (this) {
             shared = sharedServer;
-            controller = new ControllerServer(sharedServer, KafkaRaftServer.configSchema(), stored._2());
-            broker = directory.isTemporary() ? new BrokerServer(sharedServer) : durableBroker(sharedServer);
+            controller = createController(sharedServer, stored._2());
+            broker = createBroker(sharedServer);
         }
         if (!directory.isTemporary()) {
             gate.syncTransactions(new TransactionSync(broker, segments));
@@ -174,12 +175,32 @@ public final class EmbeddedBroker implements AutoCloseable {
         losses = ends.reportLosses();
     }
 
-    /** A broker that acknowledges only what the disk has. A temporary log does not outlive a power failure anyway. */
-    private BrokerServer durableBroker(SharedServer sharedServer) {
+    private ControllerServer createController(SharedServer sharedServer, BootstrapMetadata bootstrap) {
+        return new ControllerServer(sharedServer, KafkaRaftServer.configSchema(), bootstrap) {
+            @Override
+            public void socketServer_$eq(SocketServer sockets) {
+                super.socketServer_$eq(OwnUserAcceptor.guard(sockets, listeners.ofOwnUser()));
+            }
+
+            @Override
+            public String loggerName() {
+                return ControllerServer.class.getName();
+            }
+        };
+    }
+
+    private BrokerServer createBroker(SharedServer sharedServer) {
         return new BrokerServer(sharedServer) {
             @Override
+            public void socketServer_$eq(SocketServer sockets) {
+                super.socketServer_$eq(OwnUserAcceptor.guard(sockets, listeners.ofOwnUser()));
+            }
+
+            /** It acknowledges only what the disk has. A temporary log does not outlive a power failure anyway. */
+            @Override
             public void dataPlaneRequestProcessor_$eq(KafkaApis apis) {
-                super.dataPlaneRequestProcessor_$eq(SyncedResponses.around(apis, this, segments));
+                super.dataPlaneRequestProcessor_$eq(
+                        directory.isTemporary() ? apis : SyncedResponses.around(apis, this, segments));
             }
 
             @Override

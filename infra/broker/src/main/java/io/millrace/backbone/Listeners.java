@@ -10,6 +10,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.server.ServerSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -174,6 +175,11 @@ final class Listeners implements ServerSocketFactory, AutoCloseable {
     /** The port for other machines; 0 if there is none. */
     int outsidePort() {
         return outsidePort;
+    }
+
+    /** The listeners for this process's Unix user alone. A broker that admits other machines without a login admits other users too. */
+    Set<String> ofOwnUser() {
+        return outside != null && outside.access() == null ? Set.of(CONTROLLER) : Set.of(CONTROLLER, IPV4, IPV6);
     }
 
     int controllerPort() {

@@ -66,13 +66,7 @@ public final class SqlEndpoint implements AutoCloseable {
     /** @param acls which user may read which table; null if all may read all */
     public static SqlEndpoint open(
             HttpAddress address, ServedTables tables, @Nullable ProjectEdits edits, @Nullable BrokerAcls acls) {
-        return new SqlEndpoint(
-                address,
-                tables,
-                ContainerMemory.ofProcess().queryBytes(),
-                socket -> address.trusts(socket.getInetAddress()),
-                edits,
-                acls);
+        return new SqlEndpoint(address, tables, ContainerMemory.ofProcess().queryBytes(), address::trusts, edits, acls);
     }
 
     /** For a replica, whose clients can only read. */
@@ -82,7 +76,7 @@ public final class SqlEndpoint implements AutoCloseable {
                 address,
                 tables,
                 new DuckDatabase(tables, ContainerMemory.ofProcess().queryBytes(), relations),
-                socket -> address.trusts(socket.getInetAddress()),
+                address::trusts,
                 null,
                 acls);
     }

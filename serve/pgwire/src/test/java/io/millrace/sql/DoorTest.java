@@ -16,6 +16,7 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.testkit.Await;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -132,7 +133,8 @@ class DoorTest {
         String login = "sslmode=disable&user=" + LocalToken.SQL_USER.replace(' ', '+') + "&password=";
 
         try (SqlEndpoint strict = SqlEndpoint.open(
-                        new HttpAddress("127.0.0.1", 0, Set.of(), access, false, false, null), Shop.TABLES);
+                        new HttpAddress("127.0.0.1", 0, Set.of(), access, false, HttpAddress.Trust.NOBODY, null),
+                        Shop.TABLES);
                 Connection command =
                         Shop.connect(strict, login + access.localToken().text())) {
             assertThat(rows(command, LOOK_UP)).containsExactly("Ann");
@@ -143,11 +145,22 @@ class DoorTest {
 
     @Test
     void onlyLocalhostIsTrusted() throws Exception {
-        HttpAddress address = HttpAddress.onThisMachine(0);
-        for (String client : List.of("127.0.0.1", "::1", "127.0.0.6", "192.0.2.1")) {
-            assertThat(address.trusts(InetAddress.getByName(client)))
-                    .as(client)
-                    .isEqualTo(client.equals("127.0.0.1") || client.equals("::1"));
+        new AccessFolder(folder).certify(List.of("127.0.0.1"), Instant.now());
+        new AccessFolder(folder).addUser("ann", Role.READ, "");
+        HttpAddress address = new HttpAddress("127.0.0.1", 0, Set.of(), Access.open(folder));
+        InetAddress localhost = InetAddress.getByName("127.0.0.1");
+
+        try (ServerSocket server = new ServerSocket(0, 1, localhost);
+                Socket client = new Socket(localhost, server.getLocalPort());
+                Socket accepted = server.accept()) {
+            assertThat(address.trusts(accepted)).isTrue();
+            for (String other : List.of("127.0.0.6", "192.0.2.1")) {
+                assertThat(address.trusts(
+                                new InetSocketAddress(other, client.getLocalPort()),
+                                new InetSocketAddress(localhost, server.getLocalPort())))
+                        .as(other)
+                        .isFalse();
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.http.BrowserAccess;
 import io.millrace.serve.http.HttpAddress;
+import io.millrace.serve.http.HttpAddress.Trust;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ final class PageOptions {
                     + " Default: .millrace/secure in the folder.")
     private @Nullable Path secure;
 
-    @Option(names = "--insecure", description = "With --host: admit everyone, without logins or TLS.")
+    @Option(names = "--insecure", description = "Admit everyone who reaches the address, without logins or TLS.")
     private boolean isInsecure;
 
     @Option(
@@ -81,7 +82,8 @@ final class PageOptions {
                     "Run 'millrace secure'.",
                     null);
         }
-        return new HttpAddress(host, port, allowedHosts, access(project), false, !distrustsLocal, browsers);
+        Trust trust = isInsecure ? Trust.EVERYBODY : distrustsLocal ? Trust.NOBODY : Trust.OWN_USER;
+        return new HttpAddress(host, port, allowedHosts, access(project), false, trust, browsers);
     }
 
     /** Where users and certificates are, if there are any. */
@@ -128,7 +130,7 @@ final class PageOptions {
     @Nullable
     Outside outside(Path project, int brokerPort) {
         Access access = access(project);
-        return access == null && !isBeyondThisMachine()
+        return access == null && !isInsecure
                 ? null
                 : new Outside(host, brokerPort, nameForOthers(), access == null ? null : access.folder());
     }

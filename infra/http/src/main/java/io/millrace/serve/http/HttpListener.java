@@ -127,7 +127,8 @@ public final class HttpListener implements AutoCloseable {
         Javalin javalin = Javalin.create(config -> configure(config, name, threads));
         OriginGuard origins = new OriginGuard(address.host(), address.allowedHosts());
         Access access = address.access();
-        LoginGuard logins = access == null ? null : new LoginGuard(address, access, rights);
+        TrustedConnections trusted = new TrustedConnections(address);
+        LoginGuard logins = access == null ? null : new LoginGuard(trusted, access, rights);
         javalin.before(context -> {
             context.header("Content-Security-Policy", CONTENT_POLICY);
             context.header("X-Content-Type-Options", "nosniff");
@@ -140,10 +141,14 @@ public final class HttpListener implements AutoCloseable {
             origins.check(context);
             if (logins != null) {
                 logins.check(context);
+            } else {
+                trusted.require(context);
             }
         });
         if (logins != null) {
             logins.addTo(javalin);
+        } else {
+            trusted.keepDetailsFromOthers(javalin);
         }
         javalin.after(context -> audit(context, rights));
         return javalin;

@@ -4,7 +4,6 @@ import io.javalin.http.Context;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** Whether a request is from this machine, and not from a proxy here that speaks for somebody elsewhere. */
 final class LocalRequests {
@@ -14,14 +13,14 @@ final class LocalRequests {
     private LocalRequests() {}
 
     static boolean isLocal(Context context) {
-        boolean isHere = comesFrom(context, HttpAddress::isLocalhost)
+        boolean isHere = isFromLocalhost(context)
                 || context.req().getRemoteAddr().equals(context.req().getLocalAddr());
         return isHere && SIGNS_OF_A_PROXY.stream().allMatch(name -> context.header(name) == null);
     }
 
-    static boolean comesFrom(Context context, Predicate<InetAddress> addresses) {
+    private static boolean isFromLocalhost(Context context) {
         try {
-            return addresses.test(InetAddress.getByName(context.req().getRemoteAddr()));
+            return HttpAddress.isLocalhost(InetAddress.getByName(context.req().getRemoteAddr()));
         } catch (UnknownHostException e) {
             return false;
         }

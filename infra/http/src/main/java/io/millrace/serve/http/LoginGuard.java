@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets in who has logged in, over TLS, and may do what is asked for. Plain HTTP is for this machine: a client needs a
- * trusted address or the {@link LocalToken}, and then has every right.
+ * trusted connection or the {@link LocalToken}, and then has every right unless it names a user.
  */
 final class LoginGuard {
 
     private static final String BASIC = "basic ";
     private static final String BEARER = "bearer ";
 
-    private final HttpAddress address;
+    private final TrustedConnections trusted;
     private final LocalToken token;
     private final Users users;
     private final Rights.OfPaths rights;
     private final LoginPage page;
 
-    LoginGuard(HttpAddress address, Access access, Rights.OfPaths rights) {
-        this.address = address;
+    LoginGuard(TrustedConnections trusted, Access access, Rights.OfPaths rights) {
+        this.trusted = trusted;
         this.token = access.localToken();
         this.users = access.users();
         this.rights = rights;
@@ -51,8 +51,10 @@ final class LoginGuard {
         if (!context.req().isSecure()) {
             if (!isTrusted(context) && !Rights.isHealth(context.path())) {
                 refusePlain(context);
+                return;
+            } else if (isOpen || context.header("Authorization") == null) {
+                return;
             }
-            return;
         }
         Optional<User> user = find(context);
         user.ifPresent(known -> Caller.remember(known, context));
@@ -68,8 +70,7 @@ final class LoginGuard {
 
     private boolean isTrusted(Context context) {
         return LocalRequests.isLocal(context)
-                && (LocalRequests.comesFrom(context, address::trusts)
-                        || token.matches(context.header(LocalToken.HEADER)));
+                && (token.matches(context.header(LocalToken.HEADER)) || trusted.includes(context));
     }
 
     private static void require(User user, Role needed) {
@@ -97,7 +98,7 @@ final class LoginGuard {
         throw new ApiException(
                 403,
                 "needs_tls",
-                "Connections from other machines must use TLS. With --no-local-trust, so must those from this one.",
+                "Connections from other machines and other Unix users must use TLS. With --no-local-trust, all must.",
                 "Use https:// and the same port. Run commands as the owner of the project, in its folder and without --url.");
     }
 

@@ -3,6 +3,7 @@ package io.millrace.app.backup;
 import io.millrace.access.AccessFolder;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.FileTrees;
+import io.millrace.base.PrivateFolder;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.server.project.FolderClaim;
@@ -103,13 +104,13 @@ public final class Restore {
         boolean isFinished = false;
         try {
             take(folder, filled);
-            Path unfinished = FolderClaim.marks(folder).resolve(UNFINISHED);
+            Path unfinished = PrivateFolder.create(FolderClaim.marks(folder)).resolve(UNFINISHED);
             AtomicFile.write(unfinished, id);
             restore(ProjectLayout.FILES, folder);
             ProjectLayout project = layout.get();
             if (project.data() != null) {
                 take(project.data(), filled);
-                restore(ProjectLayout.LOG, project.data());
+                restore(ProjectLayout.LOG, PrivateFolder.create(project.data()));
             }
             restore(ProjectLayout.STATE, project.states());
             if (!filesOf(ProjectLayout.SECURE).isEmpty()) {

@@ -7,6 +7,7 @@ import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
+import io.millrace.base.PrivateFolder;
 import io.millrace.data.BrokerLogins;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -99,7 +100,7 @@ public final class FolderClaim implements AutoCloseable {
         }
         FileChannel channel = null;
         try {
-            Files.createDirectories(marks);
+            PrivateFolder.create(marks);
             channel = FileChannel.open(marks.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (!lock(channel)) {
                 throw taken(folder);
@@ -126,7 +127,7 @@ public final class FolderClaim implements AutoCloseable {
         Path marks = marks(folder);
         FileChannel channel = null;
         try {
-            Files.createDirectories(marks);
+            PrivateFolder.create(marks);
             channel = FileChannel.open(marks.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             FileLock unused = channel.lock(); // as long as the channel is open
             HELD.add(marks);
@@ -216,7 +217,7 @@ public final class FolderClaim implements AutoCloseable {
 
     /** Where to write down what is said by a command that is no {@code millrace up}; makes the folder. */
     public static Path journalToWrite(Path folder) throws IOException {
-        return Files.createDirectories(marks(folder)).resolve(JOURNAL_FILE);
+        return PrivateFolder.create(marks(folder)).resolve(JOURNAL_FILE);
     }
 
     /** Where what was said about the pipelines of a folder, or of the nearest folder above it, is written down. */

@@ -5,6 +5,7 @@ import io.millrace.access.Audit;
 import io.millrace.access.LocalToken;
 import io.millrace.access.ScramLogin;
 import io.millrace.access.User;
+import io.millrace.serve.http.HttpAddress;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.table.ProjectRelations;
@@ -80,17 +81,21 @@ final class Startup {
         return true;
     }
 
-    /** Who it is; null if nothing is asked. Every role may read. */
+    /** Who it is; null for a trusted client that names no user of this server. */
     @Nullable
     User logIn(boolean isFromHere, String address) throws IOException {
         User user = null;
-        if (access != null && !isFromHere && userName().equals(LocalToken.SQL_USER)) {
+        if (isFromHere) {
+            user = access == null ? null : access.users().find(userName()).orElse(null);
+        } else if (access == null) {
+            throw new SqlFailure(SqlState.NEEDS_TLS, HttpAddress.ONLY_OWN_USER, HttpAddress.HOW_TO_ADMIT_OTHERS);
+        } else if (userName().equals(LocalToken.SQL_USER)) {
             if (!access.localToken().matches(ask(SEND_PASSWORD, "").string())) {
                 Audit.recordRefusedToken("sql", address, "wrong local token");
                 throw new SqlFailure(
                         SqlState.BAD_LOGIN, "the token is not that of this server", "Run the command again.");
             }
-        } else if (access != null && !isFromHere) {
+        } else {
             if (!wire.isEncrypted()) {
                 throw new SqlFailure(
                         SqlState.NEEDS_TLS,

@@ -2,6 +2,7 @@ package io.millrace.serve.store;
 
 import io.millrace.base.AtomicFile;
 import io.millrace.base.FileTrees;
+import io.millrace.base.PrivateFolder;
 import io.millrace.spill.SpillFolder;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -382,7 +383,7 @@ public final class TableFolder {
 
     private TableFile.Writer create(String suffix) throws IOException {
         Path directory = directory();
-        AtomicFile.createDirectories(directory);
+        PrivateFolder.create(directory);
         return folder == null
                 ? new TableFile.Writer(Files.createTempFile(directory, "millrace-", suffix), false, this::noteDamage)
                 : new TableFile.Writer(directory.resolve(UUID.randomUUID() + suffix), true, this::noteDamage);
