@@ -9,12 +9,16 @@ import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlFile;
+import io.millrace.server.project.FolderClaim;
 import io.millrace.testkit.PostgresServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +49,42 @@ class PlannedSecretsTest {
 
         assertThat(script.planJson()).doesNotContain("${file:");
         assertThat(script.sources().get(0).options()).containsEntry("rows-per-second", "7654321");
+    }
+
+    @Test
+    @Tag("slow")
+    void aPasswordInClearTextIsInNoStoredPlan() throws Exception {
+        String secret = "it''s-\"hidden\"";
+        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\n");
+        Files.writeString(folder.resolve("shop.sql"), """
+                CREATE TABLE sales (id int) WITH (connector = 'kafka', topic = 'sales', format = 'json',
+                  properties.bootstrap.servers = '${BROKER}', scan.startup.mode = 'earliest-offset', properties.ssl.key.password = '%1$s');
+                CREATE TABLE hook (id int) WITH (connector = 'webhook', url = 'http://ann:hidden@127.0.0.1:1/', 'header.Authorization' = '%1$s');
+                CREATE MATERIALIZED VIEW sold AS SELECT count(*) AS n FROM sales;""".formatted(secret));
+
+        for (int count = 1; count <= 2; count++) {
+            try (RunningFolder up = new RunningFolder(folder, 1)) {
+                up.post("/api/topics/sales", Map.of("id", count));
+                up.awaitRows("sold", String.valueOf(count));
+            }
+        }
+
+        assertThat(FolderClaim.journalToWrite(folder)).content().contains("sold resumes");
+        assertThat(filesWith("hidden", folder.resolve(".millrace"))).containsOnly("plan.json.secrets");
+        assertThat(filesWith("s-\\\"hidden", CommandRun.cache())).isEmpty();
+    }
+
+    private static List<String> filesWith(String text, Path root) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (file.toString().contains(".json")
+                        && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                    names.add(file.getFileName().toString());
+                }
+            }
+        }
+        return names;
     }
 
     @Test

@@ -21,6 +21,8 @@ public final class SecretOptions {
     private static final Pattern BARE_IN_SQL =
             Pattern.compile("(?m)(?:^|[(,])\\s*\"?([\\w.-]++)\"?\\s*=\\s*[Ee]?" + VALUE);
 
+    private static final Pattern IN_JSON = Pattern.compile("\"([\\w.-]++)\"\\s*:\\s*\"((?:[^\"\\\\]|\\\\.)*+)\"");
+
     private static final Pattern IN_HINTS = Pattern.compile("(?<=[{ ])([\\w.-]+)=(?!\\[\\[)([^,}]*)");
     private static final Pattern IN_URLS = Pattern.compile(
             "://[^/\\s:@'\"]*:([^/\\s@'\"]+)@|(?i)[?&;](?:password|passwd|secret|token|api_?key)=([^&;\\s'\"]+)");
@@ -48,6 +50,16 @@ public final class SecretOptions {
         return description.contains("OPTIONS")
                 ? hideInUrls(hide(description, IN_HINTS, SecretOptions::isSecretOption))
                 : description;
+    }
+
+    /** The same for any text of a plan: SQL, JSON, a hint or a URL. */
+    public static String hideInPlan(String text) {
+        return hideInHints(hide(hideInSql(text), IN_JSON, SecretOptions::isSecretOption));
+    }
+
+    /** Whether SQL has a password itself, and not a reference to it. */
+    public static boolean occursIn(String sql) {
+        return !hideInSql(sql).equals(sql);
     }
 
     static String hideInUrls(String text) {

@@ -3,7 +3,9 @@ package io.millrace.planner;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
+import io.millrace.data.SecretOptions;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.SqlFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -47,8 +49,12 @@ final class PlanCache {
         return Optional.empty();
     }
 
-    /** Writes an entry atomically. Only its owner can read it, since table options may hold passwords. */
+    /** Writes an entry atomically, for its owner alone. The cache outlives projects, so it takes no plan with a password in clear text. */
     void store(String key, PlannedScript script) {
+        if (Stream.concat(Stream.of(script.sql()), script.files().stream().map(SqlFile::text))
+                .anyMatch(SecretOptions::occursIn)) {
+            return;
+        }
         try {
             AtomicFile.writeOwnerOnly(file(key), out -> JSON.writeValue(out, new Entry(key, script)));
         } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.millrace.planner;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.data.MillraceException;
+import io.millrace.data.SecretOptions;
 import io.millrace.planner.result.PlannedQuery;
 import io.millrace.planner.tables.FileTables;
 import io.millrace.planner.text.FileName;
@@ -70,7 +71,7 @@ public final class QueryCache {
     public PlannedQuery plan(SqlStatement query, Planning planning) throws InterruptedException {
         Path directory = options.cacheDirectory();
         FileTables files = options.files().once();
-        String key = directory == null ? null : keyOf(query, files);
+        String key = directory == null || SecretOptions.occursIn(query.text()) ? null : keyOf(query, files);
         if (directory == null || key == null) {
             return planning.plan();
         }

@@ -286,7 +286,7 @@ final class PipelineFolder {
             List<String> names = Files.isDirectory(state) ? StateFiles.of(state).names() : List.of();
             if (!names.contains(StoredPlan.FILE)) {
                 update(manifest -> manifest.withFolder(version, null));
-            } else if (names.size() > 1) {
+            } else if (!names.stream().allMatch(name -> name.startsWith(StoredPlan.FILE))) {
                 replaceState(
                         version, target -> StateLinks.linkAll(state, StoredPlan.FILE, Files.createDirectory(target)));
             }

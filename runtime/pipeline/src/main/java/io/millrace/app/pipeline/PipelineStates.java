@@ -1,5 +1,6 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.base.PrivateFolder;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StateFiles;
@@ -110,6 +111,7 @@ public final class PipelineStates {
         for (String pipeline : pipelines()) {
             try {
                 of(pipeline).migrate();
+                StoredSecrets.separateAll(root.resolve(pipeline));
                 new MovedTables(this, pipeline).recover();
             } catch (MillraceException e) {
                 LOG.debug("The folder of {} cannot be used, which its own start reports.", pipeline, e);
@@ -517,6 +519,7 @@ public final class PipelineStates {
     }
 
     void savePlan(Path folder, PlannedScript script) throws IOException {
+        PrivateFolder.create(root);
         StoredPlan.save(folder, script, addresses);
     }
 

@@ -38,7 +38,8 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
     static final class Loader {
         private volatile SoftReference<Parsed> last = new SoftReference<>(null);
 
-        private record Parsed(String text, StoredPlan plan) {}
+        /** @param folder has the secrets, which the text lacks */
+        private record Parsed(String text, Path folder, StoredPlan plan) {}
 
         Optional<StoredPlan> load(Path folder, Addresses addresses) throws IOException {
             Path file = folder.resolve(FILE);
@@ -48,8 +49,10 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
             String text = addresses.located(Files.readString(file));
             Parsed parsed = last.get();
             try {
-                if (parsed == null || !parsed.text().equals(text)) {
-                    parsed = new Parsed(text, parse(text));
+                if (parsed == null
+                        || !parsed.text().equals(text)
+                        || !parsed.folder().equals(folder)) {
+                    parsed = new Parsed(text, folder, parse(text, folder, addresses));
                     last = new SoftReference<>(parsed);
                 }
                 return Optional.of(parsed.plan());
@@ -62,8 +65,9 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
         }
     }
 
-    private static StoredPlan parse(String text) throws IOException {
+    private static StoredPlan parse(String text, Path folder, Addresses addresses) throws IOException {
         ObjectNode json = JSON.readValue(text, ObjectNode.class);
+        StoredSecrets.restore(json, folder, addresses);
         boolean isWhole = json.has("planJson");
         if (!isWhole) {
             json.set("planJson", json.remove("plan"));
@@ -74,7 +78,7 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
 
     static void save(Path folder, PlannedScript script, Addresses addresses) throws IOException {
         Path file = folder.resolve(FILE);
-        String text = addresses.named(JSON.writeValueAsString(script));
+        String text = StoredSecrets.separate(addresses.named(JSON.writeValueAsString(script)), folder);
         if (!Files.exists(file) || !Files.readString(file).equals(text)) {
             AtomicFile.write(file, text);
         }
