@@ -3,3 +3,5 @@ CREATE POLICY own_trips ON arrivals TO authenticated USING (auth.jwt() -> 'trips
 
 -- Users who log in, such as dispatchers, see all trips.
 CREATE POLICY staff ON arrivals USING (current_user IS NOT NULL);
+
+GRANT SELECT ON arrivals TO PUBLIC;

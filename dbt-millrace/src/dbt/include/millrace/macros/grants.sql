@@ -1,9 +1,9 @@
-{# With what PUBLIC can read by default, so that a model with grants is closed to others, as in PostgreSQL. #}
+{# With what the default privileges give, so that a model with grants has only those. #}
 {% macro millrace__get_show_grant_sql(relation) %}
   select grantee, privilege_type
   from information_schema.table_privileges
   where table_schema = {{ millrace_literal(relation.schema) }} and table_name = {{ millrace_literal(relation.identifier) }}
-    and grantee <> 'millrace' and (grantee <> 'PUBLIC' or privilege_type = 'SELECT')
+    and grantee <> 'millrace'
 {% endmacro %}
 
 {# These names come from the catalog, and can have capital letters or dots. #}

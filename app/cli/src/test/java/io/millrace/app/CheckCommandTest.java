@@ -79,17 +79,6 @@ class CheckCommandTest {
     }
 
     @Test
-    void tellsWhatIsOpenUntilTheProjectIsClosed() throws IOException {
-        String note = "Every user can read these relations";
-        project.with("a.sql", "CREATE MATERIALIZED VIEW total AS SELECT SUM(x) AS x FROM t;");
-        assertThat(project.run("check").err()).contains(note, "total", "ALTER DEFAULT PRIVILEGES");
-        assertThat(CommandRun.succeed("secure", folder.toString())).contains(note, "total");
-
-        project.with("access.sql", "ALTER DEFAULT PRIVILEGES REVOKE SELECT ON TABLES FROM PUBLIC;");
-        assertThat(project.run("check").err()).doesNotContain(note);
-    }
-
-    @Test
     void printsEveryErrorAndNoneThatOnlyFollowsFromAnother() throws IOException {
         CommandRun run = project.with("a.sql", """
                         CREATE TABLE a1 AS SELECT y FROM t;

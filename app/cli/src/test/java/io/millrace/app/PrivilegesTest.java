@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Roles and privileges in a project that is closed by default, on a real server. Each test has relations of its own. */
+/** Roles and privileges on a real server. Each test has relations of its own. */
 @Tag("slow")
 class PrivilegesTest {
     @TempDir
@@ -36,9 +37,9 @@ class PrivilegesTest {
         project = new SecuredProject(home, "");
         project.write("access.sql", """
                 -- A comment that stays.
-                ALTER DEFAULT PRIVILEGES REVOKE SELECT ON TABLES FROM PUBLIC;
                 CREATE ROLE staff; GRANT staff TO ann;
-                GRANT SELECT ON totals, cheap TO staff;
+                GRANT SELECT ON totals, cheap TO staff; GRANT HISTORY ON totals TO staff;
+                GRANT INSERT ON orders TO bob;
                 """);
         project.write("orders.sql", """
                 CREATE TABLE orders (id int, card text) WITH (connector = 'kafka', topic = 'placed', format = 'json',
@@ -76,7 +77,11 @@ class PrivilegesTest {
         assertThat(project.consume("ann", "millrace.served.totals")).contains("\"n\":1");
         assertThat(project.consume("bob", "millrace.served.totals")).isEqualTo(DENIED);
 
-        project.execute("GRANT SELECT ON orders TO staff;; REVOKE INSERT ON orders FROM PUBLIC");
+        project.execute("GRANT SELECT ON orders TO staff;; REVOKE INSERT ON orders FROM bob");
+        assertThat(routesToOrders())
+                .filteredOn(answer -> answer.contains("4111"))
+                .containsExactly("[1|4111]");
+        project.execute("GRANT HISTORY ON orders TO staff");
         assertThat(routesToOrders()).allMatch(answer -> answer.contains("4111"));
         assertThat(project.post(project.port, "bob", "/api/topics/placed", "{}"))
                 .startsWith(DENIED);
@@ -90,6 +95,52 @@ class PrivilegesTest {
                 project.consume("ann", "placed"),
                 get("ann", "/api/topics/placed/events"),
                 get("ann", "/api/dead-letters/events?topic=placed"));
+    }
+
+    @Test
+    void selectGivesOnlyThePresentRows() throws Exception {
+        project.execute("""
+                CREATE TABLE memos (id int PRIMARY KEY, body text);; INSERT INTO memos VALUES (1, 'kept'), (2, 'deleted');;
+                DELETE FROM memos WHERE id = 2;; GRANT SELECT ON memos TO ann, bob""");
+        List<String> paths = List.of("/api/tables/memos/2/history", "/api/topics/millrace.served.memos/events");
+
+        assertThat(project.sql(
+                        "bob", "TABLE memos;; INSERT INTO memos VALUES (3, '');; DELETE FROM memos;; TRUNCATE memos"))
+                .isEqualTo("[1|kept] 42501 42501 42501");
+        for (String path : paths) {
+            assertThat(get("ann", path)).startsWith(DENIED).contains("HISTORY");
+        }
+        assertThat(project.consume("ann", "millrace.served.memos")).isEqualTo(DENIED);
+
+        project.execute("GRANT HISTORY ON memos TO ann");
+        for (String path : paths) {
+            until("ann reads " + path, () -> get("ann", path).contains("\"offset\""));
+        }
+        assertThat(
+                        project.asOperator(
+                                "SELECT has_table_privilege('ann', 'memos', 'history'), has_table_privilege('bob', 'memos', 'history')"))
+                .isEqualTo("[t|f]");
+    }
+
+    @Test
+    void aTopicOfNoRelationNeedsAnAcl() throws Exception {
+        assertThat(project.post(project.port, "bob", "/api/topics/loose", "{}")).startsWith(DENIED);
+
+        try (Admin admin = KafkaClients.of(project.broker(), "test").admin()) {
+            admin.createTopics(List.of(new NewTopic("loose", 1, (short) 1)))
+                    .all()
+                    .get();
+            admin.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "loo", PatternType.PREFIXED),
+                            new AccessControlEntry("User:bob", "*", AclOperation.ALL, AclPermissionType.ALLOW))))
+                    .all()
+                    .get();
+        }
+
+        until("bob writes it", () -> project.post(project.port, "bob", "/api/topics/loose", "{\"id\":7}")
+                .contains("positions"));
+        assertThat(project.consume("bob", "loose")).contains("7");
+        assertThat(project.consume("ann", "loose")).isEqualTo(DENIED);
     }
 
     @Test
@@ -182,9 +233,8 @@ class PrivilegesTest {
                 SELECT has_table_privilege('bob', 'notes', 'select'), has_table_privilege('ann', 'notes', 'select'), pg_has_role('bob', 'clerks', 'member');;
                 SELECT r.rolname, r.rolcanlogin FROM pg_auth_members m JOIN pg_roles r ON r.oid = m.member JOIN pg_roles g ON g.oid = m.roleid WHERE g.rolname IN ('clerks', 'seniors');;
                 SELECT grantee FROM information_schema.role_table_grants WHERE table_name = 'notes' AND privilege_type = 'SELECT'"""))
-                .isEqualTo(
-                        "[millrace=arwdDxt/millrace =awdDxt/millrace authenticated=r/millrace clerks=r/millrace] [t|f|t]"
-                                + " [bob|t, seniors|f] [authenticated, clerks, millrace]");
+                .isEqualTo("[millrace=arwdDxtH/millrace authenticated=r/millrace clerks=r/millrace] [t|f|t]"
+                        + " [bob|t, seniors|f] [authenticated, clerks, millrace]");
 
         project.execute("REVOKE seniors FROM bob;; DROP ROLE seniors");
         assertThat(project.sql("bob", "TABLE notes")).isEqualTo("42501");
@@ -202,7 +252,8 @@ class PrivilegesTest {
         }
         until("bob reads it", () -> project.sql("bob", "TABLE fees").equals("[7]"));
 
-        project.execute("GRANT SELECT ON fees TO staff");
+        assertThat(project.consume("bob", "millrace.served.fees")).isEqualTo(DENIED);
+        project.execute("GRANT SELECT, HISTORY ON fees TO staff");
         assertThat(project.consume("ann", "millrace.served.fees")).contains("7");
         project.execute("REVOKE SELECT ON fees FROM bob");
         assertThat(project.sql("bob", "TABLE fees")).isEqualTo("42501");
@@ -255,7 +306,7 @@ class PrivilegesTest {
         assertThat(project.get(at, "ann", "/api/tables/totals")).contains("\"n\":1");
         assertThat(project.get(at, "bob", "/api/tables/totals")).startsWith(DENIED);
         assertThat(project.getAsOperator(at, "/health")).contains("tables refused", "stock");
-        project.execute("GRANT SELECT ON stock TO ann");
+        project.execute("GRANT SELECT, HISTORY ON stock TO ann");
         until("it has the table", () -> project.getAsOperator(at, "/api/tables/stock")
                 .contains("99"));
         project.execute("REVOKE SELECT ON stock FROM ann");

@@ -11,6 +11,10 @@ import io.millrace.access.TokenVerifier;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
+import io.millrace.base.privileges.Acl;
+import io.millrace.base.privileges.Privileges;
+import io.millrace.base.privileges.RelationPrivileges;
+import io.millrace.base.privileges.Roles;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.ReadDefinitions;
@@ -92,6 +96,16 @@ class RightsMatrixTest {
     private static final Map<String, Role> USERS =
             Map.of("ann", Role.READ, "rita", Role.READ, "walt", Role.WRITE, "olga", Role.OPERATE);
 
+    /** So that only ACLs restrict. */
+    private static final RowPolicies OPEN_BY_DEFAULT = RowPolicies.NONE.withPrivileges(new Privileges(
+            Map.of(),
+            Map.of(),
+            Map.of("public", new RelationPrivileges(Acl.EMPTY, Acl.UNRESTRICTED, Set.of())),
+            Roles.NONE,
+            Map.of(),
+            Map.of(),
+            Set.of()));
+
     private static final Map<String, String> PASSWORDS = new HashMap<>();
     private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();
 
@@ -157,6 +171,8 @@ class RightsMatrixTest {
         sqlPort =
                 keep(new WireServer(address, server.tables(), database, socket -> false, new NoEdits(), server.acls()));
 
+        server.tables().setPolicies(OPEN_BY_DEFAULT);
+        Access.open(folder).enforce(() -> server.tables().policies().privileges());
         server.tables().setPolicyEvaluator(new SqlPolicies(server.tables(), () -> ReadDefinitions.NONE));
         TableDescriptor wages = table("wages").asAlerts();
         server.tables().register(wages);
@@ -342,7 +358,7 @@ class RightsMatrixTest {
                 () -> get("/api/tables/tips").read("olga").contains("visible"));
         Access.open(folder).withholdTopics(() -> server.tables().policies().topics());
         server.tables()
-                .setPolicies(RowPolicies.NONE.with(
+                .setPolicies(OPEN_BY_DEFAULT.with(
                         tips,
                         List.of(PolicyStatement.parse(
                                         "CREATE POLICY p ON tips TO ann, authenticated USING (wage = auth.uid() OR current_user = 'ann' AND wage > 'u')",
@@ -352,7 +368,7 @@ class RightsMatrixTest {
             checkPolicy(Signatures.token("'sub':'visible'", Signatures.NEVER), tips.topic());
         } finally {
             server.tables().remove("tips");
-            server.tables().setPolicies(RowPolicies.NONE);
+            server.tables().setPolicies(OPEN_BY_DEFAULT);
         }
     }
 

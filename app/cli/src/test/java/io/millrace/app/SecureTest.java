@@ -80,6 +80,8 @@ class SecureTest {
                 CREATE TABLE words (word STRING) WITH ('connector' = 'served');
                 INSERT INTO words SELECT UPPER(word) FROM events;
                 """);
+        // These tests are about roles and ACLs. PrivilegesTest has the privileges.
+        Files.writeString(folder.resolve("access.sql"), "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO PUBLIC;");
         access = folder.resolve(".millrace/secure");
         CommandRun made = CommandRun.of("secure", folder.toString());
         assertThat(made.exitCode()).as(made.err()).isZero();

@@ -36,7 +36,9 @@ record SecuredSample(Path sample, Path project, Path secure) {
             try (RunningFolder up = RunningFolder.inChildJvm(project, PIPELINES, all.toArray(String[]::new));
                     PortScript port = new PortScript("jdbc:" + up.place().sql())) {
                 hasItsRows(up);
-                hasItsRights(up);
+                assertThat(Files.getPosixFilePermissions(FolderClaim.marks(project)))
+                        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+                hasItsRights(up, port);
                 followsAllInputs(up, database, port);
                 RunningFolder.until(
                         "it is healthy",
@@ -60,11 +62,15 @@ record SecuredSample(Path sample, Path project, Path secure) {
         up.awaitRows("tags", "a 2", "b 1", "c 1");
     }
 
-    private void hasItsRights(RunningFolder up) throws Exception {
+    private void hasItsRights(RunningFolder up, PortScript port) throws Exception {
         HttpClient https = HttpClient.newBuilder()
                 .sslContext(SecureTest.trusting(secure.resolve("ca.pem")))
                 .build();
         String reader = login("reader");
+        assertThat(up.textFor(https, reader, "/api/tables/notes"))
+                .as("a table that was open without a grant")
+                .contains("not_allowed");
+        assertThat(port.run("GRANT SELECT ON billing.takings, notes TO PUBLIC")).isEqualTo("0");
         assertThat(up.textFor(https, reader, "/api/tables/billing.takings"))
                 .contains("\"reader\"")
                 .doesNotContain("\"ann\"");

@@ -32,7 +32,8 @@ class TestReadersTest {
     void createProject() throws IOException {
         project = new TestProjectFolder(folder)
                 .with("millrace.yaml", "dialect: postgres\n")
-                .with("a.sql", PROJECT);
+                .with("a.sql", PROJECT)
+                .with("access.sql", "GRANT SELECT ON counts, notes TO PUBLIC;");
     }
 
     @Test
@@ -68,7 +69,6 @@ class TestReadersTest {
     @Test
     void privilegesAndRolesApply() throws IOException {
         project.with("access.sql", """
-                ALTER DEFAULT PRIVILEGES REVOKE SELECT ON TABLES FROM PUBLIC;
                 CREATE ROLE analysts; GRANT analysts TO bob; GRANT SELECT ON busy TO analysts;
                 """);
         assertThat(project.test(ROWS + """

@@ -135,6 +135,24 @@ class UpgradeTest {
         new SecuredSample(folder, draft, AccessFolder.of(draft)).assertResumes("--confirm-restore");
     }
 
+    @Test
+    @Tag("gate")
+    @Tag("programs")
+    void aKilledSecuredProjectOf832a71ceResumes() throws Exception {
+        unzip("secured-832a71ce.zip", folder);
+
+        new SecuredSample(folder, folder.resolve("shop"), folder.resolve("secure")).assertResumes();
+    }
+
+    @Test
+    @Tag("programs")
+    void aBackupOf832a71ceIsRestoredAndResumes() throws Exception {
+        unzip("secured-832a71ce.zip", folder);
+        CommandRun.succeed("restore", folder.resolve("backup").toString(), draft.toString());
+
+        new SecuredSample(folder, draft, AccessFolder.of(draft)).assertResumes("--confirm-restore");
+    }
+
     private void exportsTheCommitLog(RunningFolder up) throws Exception {
         up.post("/api/topics/visits", Map.of("page", "new"));
 

@@ -28,7 +28,7 @@ public final class Access {
     private final LocalToken localToken = new LocalToken();
     private volatile boolean guardsBroker;
     private volatile Supplier<Set<String>> withheldTopics = Set::of;
-    private volatile Supplier<Privileges> privileges = () -> Privileges.OPEN;
+    private volatile Supplier<Privileges> privileges = () -> Privileges.CLOSED;
 
     private Access(Path folder) throws IOException, GeneralSecurityException {
         this.folder = folder;

@@ -92,7 +92,9 @@ public final class TopicRules {
      * and this topic counts as such a grant, unless the project has revoked it.
      */
     public boolean permits(String user, String host, AclOperation operation, String topic, Permission project) {
-        if (operation != AclOperation.READ) {
+        if (project.level() == Permission.Level.BY_ACL) {
+            return !of(topic).isEmpty() && permits(user, host, operation, topic);
+        } else if (operation != AclOperation.READ) {
             return project.isHeld() && permits(user, host, operation, topic);
         }
         List<AclBinding> ofTopic = of(topic);

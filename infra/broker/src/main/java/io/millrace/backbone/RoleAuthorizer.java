@@ -51,7 +51,7 @@ public final class RoleAuthorizer extends StandardAuthorizer {
     private @Nullable Users users;
     private @Nullable RequestGate gate;
     private Supplier<Set<String>> withheld = Set::of;
-    private Supplier<Privileges> privileges = () -> Privileges.OPEN;
+    private Supplier<Privileges> privileges = () -> Privileges.CLOSED;
 
     @Override
     public void configure(Map<String, ?> settings) {
@@ -142,7 +142,8 @@ public final class RoleAuthorizer extends StandardAuthorizer {
             return false;
         }
         Permission permission = TopicPrivileges.of(project, user, operation, topic);
-        if (operation == AclOperation.READ && !permission.equals(Permission.DEFAULT)) {
+        if (permission.equals(Permission.BY_ACL)
+                || (operation == AclOperation.READ && !permission.equals(Permission.DEFAULT))) {
             return permits(request, operation, topic, permission);
         } else if (permission.isHeld()
                 && super.authorize(request, List.of(action)).get(0) == ALLOWED) {

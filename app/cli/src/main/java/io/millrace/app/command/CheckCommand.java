@@ -131,8 +131,6 @@ final class CheckCommand extends OfflineCommand {
                             .distinct()
                             .toList())
                     .forEach(invocation::println);
-            OpenRelations.note(invocation.workspace().resolve(options.folder()), project.catalog())
-                    .ifPresent(invocation::note);
         }
         Optional<String> cluster = login.brokers(broker);
         if (errors == 0 && cluster.isPresent()) {

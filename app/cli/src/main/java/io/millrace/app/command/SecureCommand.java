@@ -7,7 +7,6 @@ import io.millrace.access.AuditSpool;
 import io.millrace.access.MachineNames;
 import io.millrace.access.Role;
 import io.millrace.access.User;
-import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.backbone.Outside;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -109,21 +108,9 @@ final class SecureCommand implements Callable<Integer> {
             String secure = into == null ? "" : " --secure " + into;
             String shown = project.toString().isEmpty() ? "" : " " + project;
             System.out.println("'millrace up" + shown + " --host 0.0.0.0" + secure + "' lets them connect.");
+            System.out.println("Only operators can use a table until you grant it: GRANT SELECT ON name TO reader;");
         }
-        tellWhatIsOpen();
         return 0;
-    }
-
-    private void tellWhatIsOpen() {
-        try (PipelineRuntime runtime = ProjectOptions.runtime()) {
-            OpenRelations.note(
-                            project,
-                            ProjectOptions.of(project).open(runtime).project().catalog())
-                    .ifPresent(note -> System.out.println("\n" + note));
-        } catch (MillraceException e) {
-            System.out.println(
-                    "\nIt is not known what users can read, because the project cannot be read: " + e.getMessage());
-        }
     }
 
     private void changeUsers(AccessFolder folder, Role wanted, boolean isNew) throws IOException {

@@ -19,10 +19,13 @@ import java.util.stream.Stream;
  * @param items by grantee, the letters of PostgreSQL's {@code aclitem}
  */
 public record Acl(@JsonValue Map<String, String> items) {
-    /** The grantee for what {@code PUBLIC} has without a {@code GRANT}. No role can have this name. */
+    /** The grantee for what {@code PUBLIC} has without a {@code GRANT} on the object. No role can have this name. */
     public static final String BY_DEFAULT = "*";
 
     public static final Acl EMPTY = new Acl(Map.of());
+
+    /** Denies nobody anything. */
+    public static final Acl UNRESTRICTED = of(List.of(BY_DEFAULT), List.of(Privilege.values()));
 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public Acl {

@@ -7,13 +7,16 @@ package io.millrace.base.privileges;
  */
 public record Permission(Level level, boolean isRevoked) {
     public static final Permission DEFAULT = new Permission(Level.DEFAULT, false);
+    public static final Permission BY_ACL = new Permission(Level.BY_ACL, false);
     public static final Permission NONE = new Permission(Level.NONE, false);
     public static final Permission REVOKED = new Permission(Level.NONE, true);
 
     /** From the weakest to the strongest. */
     public enum Level {
         NONE,
-        /** Nothing has closed the object. */
+        /** The topic belongs to no relation, so any ACL can allow it. */
+        BY_ACL,
+        /** The default privileges give it, or privileges do not concern it. */
         DEFAULT,
         /** It is granted to {@code PUBLIC}. */
         PUBLIC,
@@ -22,7 +25,7 @@ public record Permission(Level level, boolean isRevoked) {
     }
 
     public boolean isHeld() {
-        return level != Level.NONE;
+        return level.compareTo(Level.DEFAULT) >= 0;
     }
 
     /** Whether a statement has granted it. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** PostgreSQL's privileges on relations and schemas, in the order in which it prints their letters. */
+/** PostgreSQL's privileges on relations and schemas, in the order in which it prints their letters, and {@link #HISTORY}. */
 public enum Privilege {
     INSERT('a'),
     SELECT('r'),
@@ -14,11 +14,13 @@ public enum Privilege {
     TRUNCATE('D'),
     REFERENCES('x'),
     TRIGGER('t'),
+    /** With {@link #SELECT}, reading the rows and columns that a relation has had, as its topics keep them. */
+    HISTORY('H'),
     USAGE('U'),
     CREATE('C');
 
     public static final List<Privilege> ON_RELATIONS =
-            List.of(INSERT, SELECT, UPDATE, DELETE, TRUNCATE, REFERENCES, TRIGGER);
+            List.of(INSERT, SELECT, UPDATE, DELETE, TRUNCATE, REFERENCES, TRIGGER, HISTORY);
     public static final List<Privilege> ON_SCHEMAS = List.of(USAGE, CREATE);
 
     private final char letter;

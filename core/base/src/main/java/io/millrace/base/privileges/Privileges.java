@@ -3,6 +3,7 @@ package io.millrace.base.privileges;
 import io.millrace.base.SearchPath;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -11,9 +12,9 @@ import java.util.function.BinaryOperator;
 /**
  * The privileges that are in force in a project. A stored format.
  *
- * @param relations by name, also some that have left the project; empty if no statement concerns any
+ * @param relations by name, also some that have left the project
  * @param schemas by name, as the statements have them
- * @param closedSchemas those in which {@code PUBLIC} cannot read a relation without a grant
+ * @param defaults by schema, those of a relation that no statement names
  * @param topics by topic, the relations whose rows it has, besides the one that it is named after. A topic without any is closed
  * @param topicPatterns the same for regular expressions
  * @param servedTopics those of served tables that are not named after them
@@ -21,18 +22,18 @@ import java.util.function.BinaryOperator;
 public record Privileges(
         Map<String, RelationPrivileges> relations,
         Map<String, Acl> schemas,
-        Set<String> closedSchemas,
+        Map<String, RelationPrivileges> defaults,
         Roles roles,
         Map<String, Set<String>> topics,
         Map<String, Set<String>> topicPatterns,
         Set<String> servedTopics) {
-    public static final Privileges OPEN =
-            new Privileges(Map.of(), Map.of(), Set.of(), Roles.NONE, Map.of(), Map.of(), Set.of());
+    public static final Privileges CLOSED =
+            new Privileges(Map.of(), Map.of(), Map.of(), Roles.NONE, Map.of(), Map.of(), Set.of());
 
     public Privileges {
         relations = Map.copyOf(relations);
         schemas = Map.copyOf(schemas);
-        closedSchemas = Set.copyOf(closedSchemas);
+        defaults = defaults == null ? Map.of() : Map.copyOf(defaults); // 832a71ce6 published none
         Objects.requireNonNull(roles);
         topics = Map.copyOf(topics);
         topicPatterns = Map.copyOf(topicPatterns);
@@ -43,37 +44,33 @@ public record Privileges(
     public static Privileges onlyFor(Map<String, RelationPrivileges> relations) {
         Map<String, RelationPrivileges> all = new HashMap<>(relations);
         all.put("", RelationPrivileges.CLOSED); // no relation has this name
-        return new Privileges(
-                all, Map.of(), Set.of(SearchPath.PUBLIC), Roles.NONE, Map.of(), Map.of(".*", Set.of("")), Set.of());
+        return new Privileges(all, Map.of(), Map.of(), Roles.NONE, Map.of(), Map.of(".*", Set.of("")), Set.of());
     }
 
-    /** Whether the project is closed by default. */
-    public boolean closesByDefault() {
-        return closedSchemas.contains(SearchPath.PUBLIC);
+    /** Those of what belongs to no relation. */
+    public RelationPrivileges ofOthers() {
+        return defaults.getOrDefault(SearchPath.PUBLIC, RelationPrivileges.CLOSED);
     }
 
     public RelationPrivileges of(String relation) {
         RelationPrivileges known = relations.get(relation);
-        if (known != null) {
-            return known;
-        }
-        return closedSchemas.contains(SearchPath.schemaOf(relation, schemas.keySet()))
-                ? RelationPrivileges.CLOSED
-                : RelationPrivileges.OPEN;
+        return known != null
+                ? known
+                : defaults.getOrDefault(SearchPath.schemaOf(relation, schemas.keySet()), RelationPrivileges.CLOSED);
     }
 
+    /** Whether the grantee may read every relation, with its history. */
     public boolean permitsReadingAll(String grantee) {
-        return relations.values().stream()
-                        .allMatch(each -> each.of(grantee, Privilege.SELECT).isHeld())
-                && topics.values().stream().noneMatch(Set::isEmpty)
-                && (closedSchemas.isEmpty() || !relations.isEmpty());
+        return (relations.isEmpty() ? List.of(ofOthers()) : relations.values())
+                        .stream().allMatch(each -> each.ofHistory(grantee).isHeld())
+                && topics.values().stream().noneMatch(Set::isEmpty);
     }
 
     /** With further limits on some relations. */
     public Privileges restrictedBy(Map<String, RelationPrivileges> others) {
         Map<String, RelationPrivileges> all = new HashMap<>(relations);
         others.forEach((name, other) -> all.put(name, other.intersection(of(name))));
-        return new Privileges(all, schemas, closedSchemas, roles, topics, topicPatterns, servedTopics);
+        return new Privileges(all, schemas, defaults, roles, topics, topicPatterns, servedTopics);
     }
 
     /** Of two projects that share a broker. What both restrict needs the permission of both. */
@@ -81,7 +78,7 @@ public record Privileges(
         return new Privileges(
                 merged(relations, other.relations, RelationPrivileges::intersection),
                 merged(schemas, other.schemas, Acl::intersection),
-                all(closedSchemas, other.closedSchemas),
+                common(defaults, other.defaults),
                 new Roles(
                         all(roles.created(), other.roles.created()),
                         merged(roles.members(), other.roles.members(), Privileges::all)),
@@ -94,6 +91,13 @@ public record Privileges(
         Map<String, T> all = new HashMap<>(one);
         other.forEach((key, value) -> all.merge(key, value, merge));
         return all;
+    }
+
+    private static Map<String, RelationPrivileges> common(
+            Map<String, RelationPrivileges> one, Map<String, RelationPrivileges> other) {
+        Map<String, RelationPrivileges> both = merged(one, other, RelationPrivileges::intersection);
+        both.keySet().removeIf(schema -> !one.containsKey(schema) || !other.containsKey(schema));
+        return both;
     }
 
     private static Set<String> all(Set<String> one, Set<String> other) {

@@ -15,13 +15,7 @@ import java.util.TreeSet;
  * @param revoked the users from whom a statement has revoked {@code SELECT}
  */
 public record RelationPrivileges(Acl granted, Acl effective, Set<String> revoked) {
-    /** Of a relation that no statement concerns. */
-    public static final RelationPrivileges OPEN = new RelationPrivileges(
-            Acl.of(List.of(Acl.BY_DEFAULT), Privilege.ON_RELATIONS),
-            Acl.of(List.of(Acl.BY_DEFAULT), List.of(Privilege.values())),
-            Set.of());
-
-    /** Nobody has a privilege, but the ACLs of Kafka that name a user still count. */
+    /** Of a relation that no statement concerns. Nobody has a privilege, but the ACLs of Kafka that name a user still count. */
     public static final RelationPrivileges CLOSED =
             new RelationPrivileges(Acl.EMPTY, Acl.of(List.of(Acl.BY_DEFAULT), Privilege.ON_SCHEMAS), Set.of());
 
@@ -36,6 +30,11 @@ public record RelationPrivileges(Acl granted, Acl effective, Set<String> revoked
         return effective.levelOf(grantee, Privilege.USAGE) == Permission.Level.NONE
                 ? Permission.REVOKED
                 : new Permission(effective.levelOf(grantee, privilege), revoked.contains(grantee));
+    }
+
+    /** For reading what the relation has held, which needs both privileges. */
+    public Permission ofHistory(String grantee) {
+        return of(grantee, Privilege.SELECT).and(of(grantee, Privilege.HISTORY));
     }
 
     /** Gives everybody what both give them. */

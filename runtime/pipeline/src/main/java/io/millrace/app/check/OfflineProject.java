@@ -326,15 +326,13 @@ public final class OfflineProject {
                                             .isEmpty())
                                     .stream())
                     .forEach(error -> diagnostics.add(Diagnostic.error(error)));
-            Stream.concat(
-                            policies.warnings().stream(),
-                            policies
-                                    .privileges()
-                                    .warnings(
-                                            role -> NearestName.of(role, List.of(RowPolicy.TOKENS))
-                                                    .isEmpty(),
-                                            name -> name)
-                                    .stream())
+            policies
+                    .privileges()
+                    .warnings(
+                            role -> NearestName.of(role, List.of(RowPolicy.TOKENS))
+                                    .isEmpty(),
+                            name -> name)
+                    .stream()
                     .map(Diagnostic::error)
                     .forEach(each ->
                             diagnostics.add(new Diagnostic(each.position(), false, each.message(), each.hint())));

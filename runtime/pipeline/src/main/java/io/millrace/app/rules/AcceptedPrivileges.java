@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * with the grant. A revocation ends only by a {@code GRANT}. This is a part of {@link Protection}, and a stored format.
  *
  * @param known the relations of the last files that had no revocation in doubt
- * @param relations by name, those that a statement has concerned, also if they have left the project
+ * @param relations by name, also those that have left the project
  * @param renames by former name, the next one
  * @param topics by topic, those of these relations that have named it in their options
  */
@@ -128,21 +128,19 @@ public record AcceptedPrivileges(
                     ? RelationPrivileges.CLOSED
                     : rules.privilegesOf(Target.relation(name), files.schemas(), files.roles());
             Relation old = relations.get(name);
-            if (old == null && !declared.equals(RelationPrivileges.OPEN)) {
+            if (old == null) {
                 String definition = isNew && !known.isEmpty() ? facts.definitionOf(name) : running.apply(name);
-                next.put(
-                        name,
-                        new Relation(definition, facts.textOf(name), declared, RelationPrivileges.OPEN.effective()));
-            } else if (old != null && isAwaited(name, facts.names())) {
+                next.put(name, new Relation(definition, facts.textOf(name), declared, Acl.UNRESTRICTED));
+            } else if (isAwaited(name, facts.names())) {
                 next.put(name, old);
-            } else if (old != null && names.apply(name).equals(name)) {
+            } else if (names.apply(name).equals(name)) {
                 boolean isCurrent =
                         facts.names().contains(name) && old.definition().equals(facts.definitionOf(name));
                 next.put(name, old.with(old.definition(), isCurrent ? declared : declared.intersection(old.inForce())));
             }
         }
         Map<String, String> owners = new HashMap<>(topics);
-        (next.isEmpty() ? Map.<String, Set<String>>of() : facts.topics()).forEach((topic, own) -> {
+        facts.topics().forEach((topic, own) -> {
             owners.remove(topic);
             own.stream().filter(next::containsKey).findFirst().ifPresent(name -> owners.put(topic, name));
         });
@@ -237,6 +235,6 @@ public record AcceptedPrivileges(
 
     public RelationPrivileges of(String name) {
         Relation relation = relations.get(name);
-        return relation == null ? RelationPrivileges.OPEN : relation.inForce();
+        return relation == null ? RelationPrivileges.CLOSED : relation.inForce();
     }
 }

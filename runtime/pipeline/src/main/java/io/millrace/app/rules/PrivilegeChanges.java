@@ -14,8 +14,13 @@ import java.util.stream.Collectors;
 /** Who gains and loses which privileges, with the members of roles. */
 public final class PrivilegeChanges {
     /** The others allow nothing here. */
-    private static final List<Privilege> ENFORCED =
-            List.of(Privilege.SELECT, Privilege.INSERT, Privilege.UPDATE, Privilege.DELETE, Privilege.TRUNCATE);
+    private static final List<Privilege> ENFORCED = List.of(
+            Privilege.SELECT,
+            Privilege.INSERT,
+            Privilege.UPDATE,
+            Privilege.DELETE,
+            Privilege.TRUNCATE,
+            Privilege.HISTORY);
 
     private PrivilegeChanges() {}
 
@@ -27,7 +32,7 @@ public final class PrivilegeChanges {
         }
     }
 
-    /** For the relations that the second knows. Of a new one, it tells who can read it, unless no statement concerns it. */
+    /** For the relations that the second knows. Of a new one, it tells who can read it. */
     public static List<Change> between(AcceptedPrivileges before, AcceptedPrivileges after) {
         List<Change> changes = new ArrayList<>();
         Set<String> names = new TreeSet<>(after.relations().keySet());

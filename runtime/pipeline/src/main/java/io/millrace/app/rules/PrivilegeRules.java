@@ -46,10 +46,6 @@ public record PrivilegeRules(Map<Target, Acl> granted, Map<Target, Acl> revoked)
         return new PrivilegeRules(new HashMap<>(), new HashMap<>());
     }
 
-    boolean isEmpty() {
-        return granted.isEmpty() && revoked.isEmpty();
-    }
-
     /** Within a file, a statement overrides the earlier ones. */
     void apply(boolean isGrant, Target target, Acl change, Set<String> schemas) {
         Map<Target, Acl> same = isGrant ? granted : revoked;
@@ -97,9 +93,11 @@ public record PrivilegeRules(Map<Target, Acl> granted, Map<Target, Acl> revoked)
         };
     }
 
-    /** A default that is granted to {@code PUBLIC} restores the built-in one. */
+    /** Everybody can use a schema until that is revoked, and nobody a relation until it is granted. */
     public Acl aclOf(Target object, Set<String> schemas) {
-        Acl acl = Acl.of(List.of(Acl.BY_DEFAULT), object.scope.privileges());
+        Acl acl = object.scope.privileges().equals(Privilege.ON_SCHEMAS)
+                ? Acl.of(List.of(Acl.BY_DEFAULT), Privilege.ON_SCHEMAS)
+                : Acl.EMPTY;
         for (Target layer : layersOf(object, schemas)) {
             Acl added = granted.getOrDefault(layer, Acl.EMPTY)
                     .passedTo(grantee -> Stream.of(

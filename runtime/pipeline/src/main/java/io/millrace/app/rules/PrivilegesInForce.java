@@ -8,7 +8,6 @@ import io.millrace.base.privileges.Permission;
 import io.millrace.base.privileges.Privilege;
 import io.millrace.base.privileges.Privileges;
 import io.millrace.base.privileges.RelationPrivileges;
-import io.millrace.base.privileges.Roles;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement.Scope;
@@ -43,32 +42,23 @@ public final class PrivilegesInForce {
     }
 
     public Privileges privileges() {
-        if (rules.isEmpty()
-                && accepted.relations().isEmpty()
-                && accepted.topics().isEmpty()
-                && files.roles().equals(Roles.NONE)) {
-            return Privileges.OPEN;
-        }
         Map<String, RelationPrivileges> relations = new HashMap<>();
         files.relations().names().forEach(name -> relations.put(name, accepted.of(name)));
         accepted.relations().keySet().forEach(name -> relations.put(name, accepted.of(name)));
         Map<String, Acl> schemas = new HashMap<>();
-        Set<String> closed = new HashSet<>();
+        Map<String, RelationPrivileges> defaults = new HashMap<>();
         Set<String> all = new HashSet<>(files.schemas());
         all.add(SearchPath.PUBLIC);
         for (String schema : all) {
             schemas.put(schema, rules.aclOf(new Target(Scope.SCHEMA, schema), files.schemas()));
-            Permission ofOthers = rules.privilegesOf(
-                            new Target(Scope.DEFAULT_TABLES, schema), files.schemas(), files.roles())
-                    .of(RowPolicy.PUBLIC, Privilege.SELECT);
-            if (!ofOthers.isHeld()) {
-                closed.add(schema);
-            }
+            defaults.put(
+                    schema,
+                    rules.privilegesOf(new Target(Scope.DEFAULT_TABLES, schema), files.schemas(), files.roles()));
         }
         return new Privileges(
                 relations,
                 schemas,
-                closed,
+                defaults,
                 files.roles(),
                 topics(relations.keySet()),
                 files.relations().topicPatterns(),
@@ -135,13 +125,21 @@ public final class PrivilegesInForce {
             List<Privilege> missing = each.revoked()
                     .minus(written.getOrDefault(each.target(), Acl.EMPTY))
                     .of(RowPolicy.PUBLIC);
-            if (!missing.isEmpty() && files.exists(each.target())) {
+            if (!missing.isEmpty() && files.exists(each.target()) && takesAway(each.target(), missing)) {
                 notices.add("'" + statement(false, each.target(), missing)
                         + "' is no longer in the project's files, and stays in force. To end it, write '"
                         + statement(true, each.target(), missing) + "'.");
             }
         }
         return notices;
+    }
+
+    /** Whether {@code PUBLIC} would have one of the privileges without its revocation on this target. */
+    private boolean takesAway(Target target, List<Privilege> privileges) {
+        Map<Target, Acl> others = new HashMap<>(rules.revoked());
+        others.remove(target);
+        Acl without = new PrivilegeRules(rules.granted(), others).aclOf(target, files.schemas());
+        return privileges.stream().anyMatch(each -> without.levelOf(RowPolicy.PUBLIC, each) != Permission.Level.NONE);
     }
 
     private String statement(boolean isGrant, Target target, List<Privilege> privileges) {

@@ -62,7 +62,6 @@ public final class ProjectPolicies {
     private final Map<String, String> definitions = new ConcurrentHashMap<>();
     private final Set<String> closed = new TreeSet<>();
     private final List<SqlError> errors = new ArrayList<>();
-    private final List<SqlError> warnings = new ArrayList<>();
 
     /** A statement about row-level security, with the project's name for its table. */
     public record Declared(
@@ -88,8 +87,9 @@ public final class ProjectPolicies {
             }
         }
         List<Declared> before = previous == null ? List.of() : previous.declared;
+        Migrations migrations = new Migrations(catalog);
         for (ProjectFile file : catalog.files()) {
-            read(file, textOf(folder, file), before);
+            read(file, textOf(folder, file), migrations.contains(file), before);
         }
     }
 
@@ -105,19 +105,10 @@ public final class ProjectPolicies {
         }
     }
 
-    private void read(ProjectFile file, String text, List<Declared> before) {
-        // Other files of subfolders may be the migrations of a database.
-        if (!catalog.runs(file) && !text.toUpperCase(Locale.ROOT).contains("MATERIALIZED")) {
-            declarations(file).stream()
-                    .filter(each -> isServed(each.table()) && !each.parsed().removes())
-                    .forEach(
-                            each -> warnings.add(
-                                    each.error(
-                                            "This file is in a subfolder, so its policy does not protect table '"
-                                                    + each.table() + "'",
-                                            "Move the statement beside the table's definition, or add the subfolder to 'run-folders'.")));
-            return;
-        }
+    private void read(ProjectFile file, String text, boolean isLenient, List<Declared> before) {
+        List<Declared> own = declarations(file).stream()
+                .filter(each -> !isLenient || isServed(each.table()))
+                .toList();
         Script script = file.script();
         Set<String> traced = tracedTables(
                 script == null
@@ -127,11 +118,12 @@ public final class ProjectPolicies {
                                 .filter(token -> token.kind() != SqlToken.Kind.STRING)
                                 .map(SqlToken::text)
                                 .collect(Collectors.joining(" ")));
+        traced.removeIf(table -> isLenient && !isServed(table));
         if (script != null && traced.isEmpty()) {
-            declarations(file).forEach(this::add);
+            own.forEach(this::add);
             return;
         }
-        declarations(file).stream().filter(each -> !each.parsed().removes()).forEach(each -> traced.add(each.table()));
+        own.stream().filter(each -> !each.parsed().removes()).forEach(each -> traced.add(each.table()));
         for (Declared kept : before) {
             if (kept.file().path().equals(file.path())) {
                 declared.add(kept);
@@ -278,10 +270,6 @@ public final class ProjectPolicies {
 
     public List<SqlError> errors() {
         return errors;
-    }
-
-    public List<SqlError> warnings() {
-        return warnings;
     }
 
     /** The policies that do not fit these tables, which are given by name. */

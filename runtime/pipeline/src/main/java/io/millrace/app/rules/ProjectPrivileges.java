@@ -65,8 +65,9 @@ public final class ProjectPrivileges {
     public ProjectPrivileges(ProjectCatalog catalog, @Nullable ProjectPrivileges previous) {
         this.relations = new ProjectRelationFacts(catalog);
         this.schemas = catalog.names().schemas();
+        Migrations migrations = new Migrations(catalog);
         for (ProjectFile file : catalog.files()) {
-            List<Declared> own = read(catalog, file, previous == null ? List.of() : previous.declared);
+            List<Declared> own = read(migrations, file, previous == null ? List.of() : previous.declared);
             PrivilegeRules ofFile = PrivilegeRules.empty();
             for (Declared each : own) {
                 if (each.parsed() instanceof PrivilegeStatement.Change change) {
@@ -82,25 +83,25 @@ public final class ProjectPrivileges {
         this.roles = readRoles();
     }
 
-    private List<Declared> read(ProjectCatalog catalog, ProjectFile file, List<Declared> before) {
+    private List<Declared> read(Migrations migrations, ProjectFile file, List<Declared> before) {
         String text = file.source().text().toUpperCase(Locale.ROOT);
-        // Other files of subfolders may be the migrations of a database.
-        if (!catalog.runs(file) && !text.contains("MATERIALIZED")) {
-            declarations(file).stream()
-                    .filter(each -> each.targets().stream().anyMatch(this::exists))
-                    .findFirst()
-                    .ifPresent(each -> warnings.add(each.error(
-                            "This file is in a subfolder, so its privileges are not applied",
-                            "Move the statements to the top of the project, or add the subfolder to 'run-folders'.")));
-            return List.of();
-        } else if (file.error() == null || !file.directives().isEmpty()) {
-            return declarations(file);
-        } else if (text.contains("REVOKE")) {
+        boolean isLenient = migrations.contains(file);
+        if (file.error() == null || !file.directives().isEmpty()) {
+            return declarations(file).stream()
+                    .filter(each -> !isLenient || concernsProject(each))
+                    .toList();
+        } else if (text.contains("REVOKE") && !isLenient) {
             unreadable.add(file.path());
         }
         return before.stream()
                 .filter(each -> each.file().path().equals(file.path()))
                 .toList();
+    }
+
+    private boolean concernsProject(Declared each) {
+        return each.parsed() instanceof PrivilegeStatement.Change
+                ? each.targets().stream().anyMatch(this::exists)
+                : !(each.parsed() instanceof PrivilegeStatement.NoEffect);
     }
 
     private List<Declared> declarations(ProjectFile file) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class AcceptedPrivilegesTest {
     private static final String CLOSED = "ALTER DEFAULT PRIVILEGES REVOKE SELECT ON TABLES FROM PUBLIC;";
+    private static final String OPEN = "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO PUBLIC;";
     private static final String TABLE = "CREATE TABLE t (id int);";
     private static final String SOURCE = "CREATE TABLE %s (id int) WITH ('connector' = 'kafka', 'topic' = 'pay');";
 
@@ -65,16 +66,17 @@ class AcceptedPrivilegesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        ''                                                  | ''                                        | ann bob
-        REVOKE SELECT ON t FROM ann                         | ''                                        | ann bob
+        ''                                                  | ''                                        | ''
+        REVOKE SELECT ON t FROM ann                         | GRANT SELECT ON t TO PUBLIC               | ann bob
+        ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC | ''                                  | ann bob
         REVOKE ALL ON t FROM PUBLIC; GRANT ALL ON t TO ann  | ''                                        | ann
         GRANT SELECT ON t TO PUBLIC                         | REVOKE SELECT ON public.t FROM PUBLIC     | ''
         REVOKE SELECT ON t FROM PUBLIC; GRANT SELECT ON t TO PUBLIC | ''                                | ann bob
         GRANT SELECT ON t TO ann                            | REVOKE ALL ON ALL TABLES IN SCHEMA public FROM ann, PUBLIC | ann
         GRANT SELECT ON t TO ann; REVOKE ALL ON ALL TABLES IN SCHEMA public FROM ann, PUBLIC | ''       | ''
-        REVOKE USAGE ON SCHEMA public FROM PUBLIC           | GRANT USAGE ON SCHEMA public TO bob       | bob
+        REVOKE USAGE ON SCHEMA public FROM PUBLIC           | GRANT USAGE ON SCHEMA public TO bob; GRANT SELECT ON t TO PUBLIC | bob
         ALTER DEFAULT PRIVILEGES REVOKE ALL ON TABLES FROM PUBLIC; GRANT SELECT ON t TO a | CREATE ROLE a; CREATE ROLE b IN ROLE a ROLE bob | bob
-        REVOKE SELECT (id) ON t FROM PUBLIC                 | GRANT USAGE ON SEQUENCE s TO ann          | ann bob
+        GRANT SELECT (id) ON t TO PUBLIC                    | GRANT USAGE ON SEQUENCE s TO ann          | ''
         """)
     void theMostSpecificStatementDecides(String first, String second, String expected) throws IOException {
         save(TABLE, first, second);
@@ -87,25 +89,66 @@ class AcceptedPrivilegesTest {
     @EnumSource(SqlDialect.class)
     void aRevocationEndsOnlyByAGrant(SqlDialect chosen) throws IOException {
         dialect = chosen;
-        save(TABLE, CLOSED + "GRANT SELECT ON t TO ann;");
+        save(TABLE + OPEN, "REVOKE SELECT ON t FROM PUBLIC; GRANT SELECT ON t TO ann;");
         assertThat(readers("t")).isEqualTo("ann");
 
-        save(TABLE + "CREATE TABLE later (id int);");
-        assertThat(List.of(readers("t"), readers("later"), readersOfTopic("millrace.served.unknown")))
-                .containsOnly("");
+        save(TABLE + OPEN);
+        assertThat(readers("t")).isEmpty();
         assertThat(inForce().notices(user -> true)).singleElement().asString().contains("stays in force");
 
-        save(TABLE, "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC");
-        save(TABLE);
+        save(TABLE + OPEN, "GRANT SELECT ON t TO PUBLIC");
+        save(TABLE + OPEN);
         assertThat(readers("t")).isEqualTo("ann bob");
+    }
+
+    @Test
+    void aRevocationThatTakesNothingAwayCanBeDeletedSilently() throws IOException {
+        save(TABLE, CLOSED);
+        save(TABLE);
+
+        assertThat(inForce().notices(user -> true)).isEmpty();
+    }
+
+    @Test
+    void aTopicNeedsItsOwnPrivileges() throws IOException {
+        save(
+                TABLE + SOURCE.formatted("pay"),
+                "GRANT SELECT ON t, pay TO ann, bob; GRANT HISTORY, INSERT ON t, pay TO bob");
+
+        assertThat(Stream.of("pay", "millrace.served.t", "millrace.dead-letters")
+                        .map(this::readersOfTopic))
+                .containsOnly("bob");
+        assertThat(Stream.of("other", "millrace.served.unknown").map(this::readersOfTopic))
+                .containsOnly("");
+        for (AclOperation operation : List.of(AclOperation.WRITE, AclOperation.CREATE)) {
+            assertThat(Stream.of("pay", "other")
+                            .map(topic ->
+                                    among(user -> TopicPrivileges.of(inForce().privileges(), user, operation, topic)
+                                            .isHeld())))
+                    .containsExactly("bob", "");
+        }
+    }
+
+    @Test
+    void statementsCountInAnyFolder() throws IOException {
+        Path rules = Files.createDirectory(folder.resolve("rules"));
+        Files.writeString(rules.resolve("t.sql"), "GRANT SELECT ON t TO ann; REVOKE SELECT ON tt FROM bob;");
+        Path migrations = Files.createDirectory(folder.resolve("migrations"));
+        Files.writeString(migrations.resolve("1.sql"), "CREATE TABLE users (id int);");
+        Files.writeString(
+                migrations.resolve("2.sql"), "REVOKE ALL ON auth.keys FROM PUBLIC; GRANT SELECT ON t TO bob;");
+        save(TABLE);
+
+        assertThat(readers("t")).isEqualTo("ann bob");
+        assertThat(inForce().problems()).singleElement().asString().contains("Relation 'tt' does not exist");
     }
 
     @Test
     void aGrantWaitsForItsVersionAndARollbackTakesItBack() throws IOException {
         String view = "CREATE MATERIALIZED VIEW m AS SELECT * FROM t%s; CREATE VIEW v AS SELECT * FROM m;";
-        save(TABLE + CLOSED, view.formatted(""), "GRANT SELECT ON m, v TO ann");
+        save(TABLE, view.formatted(""), "GRANT SELECT ON m, v TO ann");
 
-        save(TABLE + CLOSED, view.formatted(" WHERE id > 0"), "GRANT SELECT ON m, v TO bob");
+        save(TABLE, view.formatted(" WHERE id > 0"), "GRANT SELECT ON m, v TO bob");
         assertThat(List.of(readers("m"), readers("v"))).containsOnly("");
         assertThat(inForce().heldBack()).containsExactly("m", "v");
 
@@ -117,7 +160,7 @@ class AcceptedPrivilegesTest {
 
     @Test
     void aRenamedSourceKeepsItsPrivilegesAndItsTopics() throws IOException {
-        String rights = "REVOKE SELECT ON pay FROM PUBLIC; GRANT SELECT ON pay TO ann";
+        String rights = OPEN + "REVOKE SELECT ON pay FROM PUBLIC; GRANT SELECT ON pay TO ann";
         save(TABLE + SOURCE.formatted("pay"), rights);
         save(TABLE + SOURCE.formatted("wages"), rights);
 
@@ -134,12 +177,12 @@ class AcceptedPrivilegesTest {
 
     @Test
     void aMisspelledRevocationClosesNewRelations() throws IOException {
-        save(TABLE);
-        save(TABLE + SOURCE.formatted("pay"), "REVOKE SELECT ON pya FROM PUBLIC");
+        save(TABLE + OPEN);
+        save(TABLE + OPEN + SOURCE.formatted("pay"), "REVOKE SELECT ON pya FROM PUBLIC");
 
         assertThat(List.of(readers("pay"), readers("t"))).containsExactly("", "ann bob");
         assertThat(inForce().problems()).singleElement().asString().contains("Relation 'pya' does not exist");
-        save(TABLE + SOURCE.formatted("pay"));
+        save(TABLE + OPEN + SOURCE.formatted("pay"));
         assertThat(readers("pay")).isEqualTo("ann bob");
     }
 

@@ -42,7 +42,7 @@ public record ReadImage(
                 TableDescriptor descriptor,
                 List<ServedIndex> indexes,
                 @Nullable List<RowPolicy> policies) {
-            this(identity, descriptor, indexes, policies, RelationPrivileges.OPEN);
+            this(identity, descriptor, indexes, policies, RelationPrivileges.CLOSED);
         }
 
         public static Table of(ServedTable table, RowPolicies policies) {

@@ -66,12 +66,12 @@ public record ReadSchema(
             Set<String> schemas,
             List<Relation> relations,
             PortableDefinitions definitions) {
-        this(dialect, strictDialect, clientTypes, schemas, relations, definitions, Privileges.OPEN);
+        this(dialect, strictDialect, clientTypes, schemas, relations, definitions, Privileges.CLOSED);
     }
 
     public ReadSchema {
         Objects.requireNonNull(definitions);
-        privileges = Objects.requireNonNullElse(privileges, Privileges.OPEN); // earlier releases have none
+        privileges = Objects.requireNonNullElse(privileges, Privileges.CLOSED); // earlier releases have none
         schemas = Set.copyOf(schemas);
         relations = List.copyOf(relations);
     }

@@ -89,7 +89,7 @@ public final class Replica implements AutoCloseable {
                             : newest.stream()
                                     .map(ReadSchema::privileges)
                                     .reduce(Privileges::union)
-                                    .orElse(Privileges.OPEN));
+                                    .orElse(Privileges.CLOSED));
         }
         if (!newest.equals(schemas)) {
             try {

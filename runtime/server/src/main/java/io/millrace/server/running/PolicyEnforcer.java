@@ -9,7 +9,6 @@ import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.app.rules.ProjectRelationFacts;
 import io.millrace.app.rules.Protection;
 import io.millrace.base.Threads;
-import io.millrace.base.privileges.Privileges;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.log.LogUnavailableException;
@@ -98,7 +97,6 @@ public final class PolicyEnforcer {
         }
         files = declared;
         served.setPolicyEvaluator(new SqlPolicies(served, declared::definitions));
-        declared.warnings().forEach(each -> notices.say(null, each.getMessage() + ". " + each.hint()));
         change(now -> now.declarePrivileges(
                         declared, relation -> runningDefinition(relation, before, declared, pipelines))
                 .declare(
@@ -142,7 +140,7 @@ public final class PolicyEnforcer {
                 stored = protection;
             }
         } catch (IOException e) {
-            policies = protection.tables().isEmpty() && policies.privileges().equals(Privileges.OPEN)
+            policies = protection.tables().isEmpty() && access.equals(AccessControl.NONE)
                     ? policies
                     : policies.withProblem(
                             file

@@ -50,15 +50,20 @@ class StoredImageTest {
                         schema -> schema.relations().get(0).id(),
                         schema -> schema.definitions().hasView("v"),
                         ReadSchema::privileges)
-                .containsExactly("v", true, Privileges.OPEN);
+                .containsExactly("v", true, Privileges.CLOSED);
         assertStable("""
         {"dialect":"POSTGRES","strictDialect":true,"clientTypes":"TEXT","schemas":["report"],
          "relations":[{"name":"v","kind":"VIEW","query":"","columns":[{"name":"id","type":"INT"}],"inputs":["t"],"id":"w"}],
          "definitions":{"types":{"e":["create type e as enum ( 'b' , 'a' )"]},"views":{"v":"create view v as select id from t"},
                         "functions":{},"otherFunctions":["f"]},
          "privileges":{"relations":{"v":{"granted":{"staff":"r"},"effective":{"*":"U","ann":"r"},"revoked":[]}},
-                       "schemas":{"public":{"*":"UC"}},"closedSchemas":["public"],"roles":{"created":["staff"],"members":{"staff":["ann"]}},
+                       "schemas":{"public":{"*":"UC"}},"defaults":{"public":{"granted":{},"effective":{"*":"U"},"revoked":[]}},
+                       "roles":{"created":["staff"],"members":{"staff":["ann"]}},
                        "topics":{"pay":["s"]},"topicPatterns":{"pay.*":["s"]},"servedTopics":["own"]}}""", ReadSchema.class);
+        assertThat(ImageLog.decode(stored("""
+        {"relations":{},"schemas":{},"closedSchemas":[],"roles":{"created":[],"members":{}},"topics":{},"topicPatterns":{},"servedTopics":[]}"""), Privileges.class))
+                .as("of 832a71ce6")
+                .isEqualTo(Privileges.CLOSED);
         assertStable(STATUSES, ImageLog.Statuses.class);
         assertStable(HEARTBEAT, ImageLog.Heartbeat.class);
         assertStable(

@@ -129,6 +129,7 @@ final class BrowseRoutes {
         Arguments asked = Arguments.ofQuery(context, "before", "after", "limit");
         VisibleRows visible = tables.find(context, context.pathParam("name"));
         TableDescriptor table = visible.table().descriptor();
+        rights.requireHistory(context, table);
         Predicate<byte[]> matcher = visible.matcher();
         // A deletion has only a key, which may not tell whose row it was.
         Predicate<ConsumerRecord<byte[], byte[]>> isVisible = record -> record.value() != null

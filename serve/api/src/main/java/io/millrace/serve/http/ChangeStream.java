@@ -2,6 +2,7 @@ package io.millrace.serve.http;
 
 import io.millrace.access.Claims;
 import io.millrace.base.RowPolicy;
+import io.millrace.base.privileges.Privilege;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.ChangeFilter;
@@ -106,9 +107,12 @@ final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
         try {
             if (known != null) {
                 // Nobody knows which rows a policy gave the client before, and a needless deletion would reveal a key.
+                // A client can name any change, also one from before its grant.
+                UserRights rights = request.rights().get();
                 boolean canResume = table.descriptor().appendOnly()
                         || (request.visible().condition().isAll()
-                                && !request.rights().get().hasPolicies(table.descriptor()));
+                                && !rights.hasPolicies(table.descriptor())
+                                && rights.has(table.descriptor().name(), Privilege.HISTORY));
                 catchUp(canResume ? snapshot.missed() : null);
             }
             start = startAt(snapshot.moment());

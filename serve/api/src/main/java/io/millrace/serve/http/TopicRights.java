@@ -6,6 +6,7 @@ import io.javalin.http.Context;
 import io.millrace.access.Access;
 import io.millrace.access.Claims;
 import io.millrace.base.Json;
+import io.millrace.base.privileges.Privilege;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.alert.Alerting;
 import io.millrace.serve.log.DeadLetters;
@@ -74,7 +75,9 @@ final class TopicRights {
                     403,
                     "not_allowed",
                     rights.user() + " may not " + operation.name().toLowerCase(Locale.ROOT) + " topic '" + topic + "'.",
-                    "This requires the role operate, a GRANT on the relations of the topic, or a Kafka ACL on it.");
+                    "An operator can allow it with GRANT "
+                            + (operation == AclOperation.READ ? "SELECT, HISTORY" : "INSERT")
+                            + " on the relations of the topic, or with a Kafka ACL if it belongs to none.");
         }
     }
 
@@ -83,6 +86,18 @@ final class TopicRights {
         UserRights rights = of(context);
         if (!rights.mayRead(table)) {
             throw refusal(rights, table);
+        }
+    }
+
+    /** @throws ApiException if the caller may read only the present rows of the table */
+    void requireHistory(Context context, TableDescriptor table) {
+        UserRights rights = of(context);
+        if (!rights.has(table.name(), Privilege.HISTORY)) {
+            throw new ApiException(
+                    403,
+                    "not_allowed",
+                    rights.user() + " may not read the history of table '" + table.name() + "'.",
+                    rights.hintForGrant(table.name(), Privilege.HISTORY));
         }
     }
 

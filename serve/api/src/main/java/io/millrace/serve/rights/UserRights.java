@@ -194,9 +194,12 @@ public final class UserRights {
 
     /** Whether the client may read a topic of a source on which it has this permission. */
     public boolean mayReadSource(String topic, Permission project) {
-        return project.isExplicit()
-                ? !TopicRules.reveals(topic, policies.topics()) && isGranted(AclOperation.READ, topic, project)
-                : project.isHeld() && mayRead(topic);
+        return project.isHeld()
+                && !TopicRules.reveals(topic, policies.topics())
+                && isGranted(
+                        AclOperation.READ,
+                        topic,
+                        project.isExplicit() ? project : TopicPrivileges.ofRows(policies.privileges(), user, topic));
     }
 
     /** Whether row policies decide what the client gets of a table. */
@@ -229,12 +232,16 @@ public final class UserRights {
     }
 
     public String hintForGrant(String relation) {
+        return hintForGrant(relation, Privilege.SELECT);
+    }
+
+    public String hintForGrant(String relation, Privilege privilege) {
         if (role == Role.MONITOR) {
             return "The role monitor reads no rows.";
         }
         boolean lacksSchema = policies.privileges().of(relation).effective().levelOf(grantee, Privilege.USAGE)
                 == Permission.Level.NONE;
-        return "An operator can allow it with GRANT SELECT ON " + relation + " TO " + grantee
+        return "An operator can allow it with GRANT " + privilege + " ON " + relation + " TO " + grantee
                 + (lacksSchema ? ", and GRANT USAGE on its schema." : ".");
     }
 
@@ -247,7 +254,7 @@ public final class UserRights {
     public boolean mayReadTableOf(String topic) {
         return isOperator()
                 || (!TopicRules.reveals(topic, policies.topics())
-                        && mayReadAs(TopicPrivileges.of(policies.privileges(), user, AclOperation.READ, topic), topic));
+                        && mayReadAs(TopicPrivileges.ofRows(policies.privileges(), user, topic), topic));
     }
 
     /** The same for a table that a plain view reads under this name. */

@@ -6,7 +6,6 @@ import io.millrace.base.SearchPath;
 import io.millrace.base.privileges.Acl;
 import io.millrace.base.privileges.Privilege;
 import io.millrace.base.privileges.Privileges;
-import io.millrace.base.privileges.RelationPrivileges;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.ProjectRelations;
@@ -120,6 +119,9 @@ final class CatalogPrivileges {
                 held.put(relation, List.of("select"));
             }
         }
+        held.replaceAll((relation, rights) -> user.has(relation, Privilege.HISTORY)
+                ? Stream.concat(rights.stream(), Stream.of("history")).toList()
+                : rights);
         Set<String> schemas = new TreeSet<>(relations.schemas());
         schemas.add(SearchPath.PUBLIC);
         for (String schema : schemas) {
@@ -148,7 +150,7 @@ final class CatalogPrivileges {
         context.relations().list().forEach(relation -> names.add(relation.name()));
         for (String name : names) {
             Acl granted = project.of(name).granted();
-            add(rows, name, granted, Privilege.ON_RELATIONS, granted.equals(RelationPrivileges.OPEN.granted()));
+            add(rows, name, granted, Privilege.ON_RELATIONS, granted.equals(Acl.EMPTY));
         }
         Acl open = Acl.of(List.of(Acl.BY_DEFAULT), Privilege.ON_SCHEMAS);
         project.schemas().forEach((name, acl) -> add(rows, name + ".", acl, Privilege.ON_SCHEMAS, acl.equals(open)));

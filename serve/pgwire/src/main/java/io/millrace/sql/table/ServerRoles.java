@@ -37,7 +37,7 @@ public record ServerRoles(
     public static final ServerRoles NONE = new ServerRoles(null, null, null, "");
 
     public Privileges privileges() {
-        return tables == null ? Privileges.OPEN : tables.policies().privileges();
+        return tables == null ? Privileges.CLOSED : tables.policies().privileges();
     }
 
     public Map<String, Role> logins() {

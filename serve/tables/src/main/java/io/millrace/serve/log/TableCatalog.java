@@ -87,7 +87,7 @@ public final class TableCatalog {
             @Nullable List<RowPolicy> policies,
             RelationPrivileges privileges) {
         public Entry(TableDescriptor table, @Nullable String project) {
-            this(table, project, null, RelationPrivileges.OPEN);
+            this(table, project, null, RelationPrivileges.CLOSED);
         }
     }
 
@@ -98,7 +98,7 @@ public final class TableCatalog {
     }
 
     public static ProducerRecord<String, String> entry(TableDescriptor table, @Nullable List<RowPolicy> policies) {
-        return entry(table, policies, RelationPrivileges.OPEN, List.of(), null);
+        return entry(table, policies, RelationPrivileges.CLOSED, List.of(), null);
     }
 
     public static ProducerRecord<String, String> entry(
@@ -116,9 +116,7 @@ public final class TableCatalog {
         if (policies != null) {
             value.set(POLICIES, Json.mapper().valueToTree(policies));
         }
-        if (!privileges.equals(RelationPrivileges.OPEN)) {
-            value.set(PRIVILEGES, Json.mapper().valueToTree(privileges));
-        }
+        value.set(PRIVILEGES, Json.mapper().valueToTree(privileges));
         if (project != null) {
             value.put(PROJECT, project);
         }
@@ -259,11 +257,7 @@ public final class TableCatalog {
     }
 
     private void enforce() {
-        Map<String, RelationPrivileges> restricted = new HashMap<>(privileges);
-        restricted.values().removeIf(RelationPrivileges.OPEN::equals);
-        Privileges all = ofProjects != null
-                ? ofProjects.restrictedBy(restricted)
-                : restricted.isEmpty() ? Privileges.OPEN : Privileges.onlyFor(privileges);
+        Privileges all = ofProjects != null ? ofProjects.restrictedBy(privileges) : Privileges.onlyFor(privileges);
         if (!all.equals(tables.policies().privileges())) {
             tables.setPolicies(tables.policies().withPrivileges(all));
         }
@@ -274,7 +268,7 @@ public final class TableCatalog {
         try {
             return entry.has(PRIVILEGES)
                     ? Json.mapper().treeToValue(entry.get(PRIVILEGES), RelationPrivileges.class)
-                    : RelationPrivileges.OPEN;
+                    : RelationPrivileges.CLOSED;
         } catch (IOException e) {
             LOG.warn(
                     "Only operators can read table '{}' here, because its privileges are not valid: {}",

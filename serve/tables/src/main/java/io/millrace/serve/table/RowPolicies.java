@@ -24,7 +24,7 @@ public record RowPolicies(
         List<String> problems,
         Set<String> heldBack,
         Privileges privileges) {
-    public static final RowPolicies NONE = new RowPolicies(Map.of(), Set.of(), List.of(), Set.of(), Privileges.OPEN);
+    public static final RowPolicies NONE = new RowPolicies(Map.of(), Set.of(), List.of(), Set.of(), Privileges.CLOSED);
 
     /** @param policies null if the table has no row-level security */
     public RowPolicies with(TableDescriptor table, @Nullable List<RowPolicy> policies) {

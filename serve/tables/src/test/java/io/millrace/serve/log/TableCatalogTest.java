@@ -39,7 +39,7 @@ class TableCatalogTest {
 
         assertThat(readers(stored)).containsExactly("ann");
         assertThat(readers(stored.replace("revoked", "future"))).isEmpty();
-        assertThat(readers("{}")).containsExactly("ann", "bob");
+        assertThat(readers("{}")).isEmpty();
     }
 
     private static Stream<String> readers(String entry) throws IOException {
