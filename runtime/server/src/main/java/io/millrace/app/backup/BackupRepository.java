@@ -155,7 +155,7 @@ public final class BackupRepository {
         ChunkStore chunks = chunks();
         Manifest manifest;
         long pauseMillis;
-        try (PinnedFiles pins = new PinnedFiles()) {
+        try (PinnedFiles pins = new PinnedFiles(project.home())) {
             ProjectImage image = ProjectImage.take(project, pins, jobs);
             pauseMillis = image.pauseMillis();
             manifest = new Manifest(

@@ -80,6 +80,7 @@ public final class Backups implements BackupControl, AutoCloseable {
         this.project = project;
         this.settings = settings;
         this.notices = notices;
+        Pins.removeAbandoned(project.home());
     }
 
     /**

@@ -70,8 +70,8 @@ final class ChunkStore {
             StoredFile same = known.get(file.name());
             if (same != null && same.identity().equals(file.identity()) && isComplete(same)) {
                 stored.add(same);
-            } else if (file.channel() != null) {
-                StoredFile copy = store(file, file.channel(), file.size());
+            } else if (file.pin() != null) {
+                StoredFile copy = file.pin().read(channel -> store(file, channel, file.size()));
                 if (copy.size() < file.size()) {
                     throw new PinnedFiles.ChangedException(file.path() + " was truncated while it was copied");
                 }

@@ -1,9 +1,9 @@
 package io.millrace.app.backup;
 
+import io.millrace.app.backup.Pins.Pin;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
@@ -27,12 +27,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Files as they were at one moment, while their writers continue. A file that only grows, is replaced by a rename or is deleted is pinned
- * by an open descriptor and a length. Unlike a hard link, that works on every file system, and leaves nothing behind after a crash.
+ * by one of the {@link Pins} and a length.
  */
 final class PinnedFiles implements Closeable {
     private static final int ATTEMPTS = 50;
 
-    private final Map<Inode, FileChannel> open = new HashMap<>();
+    private final Pins pins;
+    private final Map<Inode, Pin> held = new HashMap<>();
+
+    /** @param home see {@link Pins#Pins} */
+    PinnedFiles(Path home) {
+        this.pins = new Pins(home);
+    }
 
     /** The files did not come to rest, or were changed in place. Another attempt may succeed. */
     static final class ChangedException extends IOException {
@@ -54,14 +60,14 @@ final class PinnedFiles implements Closeable {
 
     /**
      * @param name what the file is called in the copy
-     * @param channel null if the file is not pinned, and is read as it is later
+     * @param pin null if the file is not pinned, and is read as it is later
      */
     record Entry(
             String name,
             Inode inode,
             long size,
             FileTime modified,
-            @Nullable FileChannel channel) {
+            @Nullable Pin pin) {
         Path path() {
             return inode.path();
         }
@@ -78,8 +84,8 @@ final class PinnedFiles implements Closeable {
             return inode.key() + " " + size + " " + modified;
         }
 
-        private Entry pinned(FileChannel opened, long length) {
-            return new Entry(name, inode, length, modified, opened);
+        private Entry pinned(Pin kept, long length) {
+            return new Entry(name, inode, length, modified, kept);
         }
     }
 
@@ -130,11 +136,11 @@ final class PinnedFiles implements Closeable {
     List<Entry> pin(List<Entry> listed) throws IOException {
         List<Entry> pinned = new ArrayList<>();
         for (Entry file : listed) {
-            FileChannel channel = open(file.inode());
-            if (channel == null) {
+            Pin pin = hold(file.inode());
+            if (pin == null) {
                 return null;
             }
-            pinned.add(file.pinned(channel, file.size()));
+            pinned.add(file.pinned(pin, file.size()));
         }
         return pinned;
     }
@@ -148,17 +154,17 @@ final class PinnedFiles implements Closeable {
     List<Entry> pinFolder(
             Path root, String prefix, Filter filter, Predicate<String> isPinned, Predicate<String> isJournal)
             throws IOException {
-        Predicate<Entry> pins = file -> isPinned.test(file.fileName());
+        Predicate<Entry> isWanted = file -> isPinned.test(file.fileName());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             List<Entry> before = scan(root, prefix, filter).stream()
-                    .filter(pins)
+                    .filter(isWanted)
                     .sorted(Comparator.comparing(file -> !isJournal.test(file.fileName())))
                     .toList();
             List<Entry> files = pinAtPresentLength(before);
             List<Entry> after = scan(root, prefix, filter);
             if (files != null
-                    && inodes(before.stream()).equals(inodes(after.stream().filter(pins)))) {
-                after.stream().filter(pins.negate()).forEach(files::add);
+                    && inodes(before.stream()).equals(inodes(after.stream().filter(isWanted)))) {
+                after.stream().filter(isWanted.negate()).forEach(files::add);
                 return files;
             }
         }
@@ -172,42 +178,44 @@ final class PinnedFiles implements Closeable {
     private @Nullable List<Entry> pinAtPresentLength(List<Entry> listed) throws IOException {
         List<Entry> pinned = new ArrayList<>();
         for (Entry file : listed) {
-            FileChannel channel = open(file.inode());
-            if (channel == null) {
+            Pin pin = hold(file.inode());
+            if (pin == null) {
                 return null;
             }
-            pinned.add(file.pinned(channel, channel.size()));
+            pinned.add(file.pinned(pin, pin.size()));
         }
         return pinned;
     }
 
-    /** Null if the path leads to another file by now. The number of an open inode is not reused. */
-    private @Nullable FileChannel open(Inode inode) throws IOException {
-        if (!open.containsKey(inode)) {
-            FileChannel channel = null;
+    /** Null if the path leads to another file by now. */
+    private @Nullable Pin hold(Inode inode) throws IOException {
+        if (!held.containsKey(inode)) {
+            Pin pin = null;
             try {
-                channel = FileChannel.open(inode.path());
+                pin = pins.pin(inode.path());
                 Object key = Files.readAttributes(inode.path(), BasicFileAttributes.class)
                         .fileKey();
                 if (Objects.equals(key, inode.key())) {
-                    open.put(inode, channel);
+                    held.put(inode, pin);
                 }
             } catch (NoSuchFileException e) {
                 return null;
             } finally {
-                if (channel != null && !open.containsKey(inode)) {
-                    channel.close();
+                if (pin != null && !held.containsKey(inode)) {
+                    pin.close();
                 }
             }
         }
-        return open.get(inode);
+        return held.get(inode);
     }
 
     @Override
     public void close() throws IOException {
-        for (FileChannel channel : open.values()) {
-            channel.close();
+        try (pins) {
+            for (Pin pin : held.values()) {
+                pin.close();
+            }
+            held.clear();
         }
-        open.clear();
     }
 }

@@ -43,6 +43,7 @@ final class PipelineMirror {
     private static final Pattern NAME = Pattern.compile("\\d{16}-[0-9a-f-]{36}");
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
 
+    private final Path home;
     private final Path local;
     private final Path bases;
     private final Path tails;
@@ -73,8 +74,12 @@ final class PipelineMirror {
     /** @param bytes in Base64 */
     record Piece(String name, long offset, String bytes) {}
 
-    /** @param writer identifies this machine's state folder */
-    PipelineMirror(Path local, Path remote, String writer, LeaderGate gate) {
+    /**
+     * @param home for {@link Pins}
+     * @param writer identifies this machine's state folder
+     */
+    PipelineMirror(Path home, Path local, Path remote, String writer, LeaderGate gate) {
+        this.home = home;
         this.local = local;
         this.bases = remote.resolve("bases");
         this.tails = remote.resolve("tails");
@@ -233,7 +238,7 @@ final class PipelineMirror {
             NavigableMap<String, Path> earlier = requireUnchanged();
             String name = name(earlier.isEmpty() ? 1 : numberAfter(earlier.lastKey()), writer);
             Base base;
-            try (PinnedFiles pins = new PinnedFiles()) {
+            try (PinnedFiles pins = new PinnedFiles(home)) {
                 long firstTail;
                 List<PinnedFiles.Entry> files;
                 synchronized (tailLock) {

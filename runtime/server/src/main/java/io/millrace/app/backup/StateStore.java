@@ -111,7 +111,7 @@ public final class StateStore implements StateMirror, AutoCloseable {
         return mirrors.computeIfAbsent(
                 pipeline,
                 name -> new PipelineMirror(
-                        states.resolve(name), root.resolve("pipelines").resolve(name), writer, gate));
+                        Objects.requireNonNull(states.toAbsolutePath().getParent()), states.resolve(name), root.resolve("pipelines").resolve(name), writer, gate));
     }
 
     @Override

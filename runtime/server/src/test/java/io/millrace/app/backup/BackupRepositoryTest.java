@@ -3,6 +3,11 @@ package io.millrace.app.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import io.millrace.access.Rights;
 import io.millrace.access.Role;
 import io.millrace.base.AtomicFile;
@@ -189,9 +194,34 @@ class BackupRepositoryTest {
     }
 
     @Test
-    void pinnedFilesOutliveRenamesAndDeletions() throws IOException {
+    void pinsTakeNoDescriptorsAndLeaveNoLinks() throws IOException {
+        Path pipeline = Files.createDirectories(project.states().resolve("large"));
+        for (int i = 0; i < 1_000; i++) {
+            Files.writeString(pipeline.resolve("cold-" + i), "rows");
+        }
+        Path abandoned = Files.createDirectory(project.home().resolve("pinned-by-a-killed-process"));
+        Pins.removeAbandoned(project.home());
+        assertThat(abandoned).doesNotExist();
+        Set<String> names = Storage.list(project.home()).keySet();
+        var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        long before = system.getOpenFileDescriptorCount();
+
+        try (PinnedFiles pins = new PinnedFiles(project.home())) {
+            List<PinnedFiles.Entry> pinned = StateFiles.pin(pins, pipeline, "");
+            assertThat(system.getOpenFileDescriptorCount() - before).isLessThan(100);
+
+            Pins.removeAbandoned(project.home());
+            FileTrees.delete(pipeline);
+            assertThat(repository.chunks().store(pinned, List.of())).hasSize(1_000);
+        }
+        assertThat(Storage.list(project.home())).containsOnlyKeys(names);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void pinnedFilesOutliveRenamesAndDeletions(boolean canLink) throws IOException {
         Path pipeline = project.states().resolve("a");
-        try (PinnedFiles pins = new PinnedFiles()) {
+        try (PinnedFiles pins = new PinnedFiles(canLink ? project.home() : folder.resolve("missing"))) {
             List<PinnedFiles.Entry> pinned = StateFiles.pin(pins, pipeline, "");
             AtomicFile.write(pipeline.resolve("1f/snapshot-1"), "replaced");
             FileTrees.delete(pipeline.resolve("delivered"));

@@ -32,6 +32,7 @@ class StateStoreTest {
 
     private PipelineMirror mirror(String machine, LeaderGate gate) {
         return new PipelineMirror(
+                folder,
                 folder.resolve(machine),
                 folder.resolve("store"),
                 UUID.nameUUIDFromBytes(machine.getBytes(StandardCharsets.UTF_8)).toString(),
