@@ -53,6 +53,11 @@ public interface FeedOutput {
         throw new UnsupportedOperationException("this output cannot be read");
     }
 
+    /** The same, but it may skip the events before a timestamp, so that its time does not grow with the topic. */
+    default void forEachKeySince(long timestampMillis, ObjLongConsumer<byte[]> action) throws InterruptedException {
+        forEachKey(action);
+    }
+
     /** Stores a schema with which values were written, unless it has it, and returns its number for {@link FeedEvent#SCHEMA}. */
     default int registerSchema(String schema) throws InterruptedException {
         throw new UnsupportedOperationException("this output cannot store schemas");

@@ -164,14 +164,16 @@ final class FeedLog implements FeedOutput, AutoCloseable {
 
     @Override
     public void forEachKey(ObjLongConsumer<byte[]> action) throws InterruptedException {
-        writer.readAll(topic.name(), new CompactedTopic.Listener() {
-            @Override
-            public void accept(ConsumerRecord<byte[], byte[]> event) {
+        forEachKeySince(0, action);
+    }
+
+    @Override
+    public void forEachKeySince(long timestampMillis, ObjLongConsumer<byte[]> action) throws InterruptedException {
+        writer.readSince(topic.name(), Math.max(0, timestampMillis), event -> {
+            if (event.key() != null) {
                 action.accept(event.key(), event.timestamp());
             }
-
-            @Override
-            public void reset() {}
+            return true;
         });
     }
 

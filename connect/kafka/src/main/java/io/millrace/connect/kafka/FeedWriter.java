@@ -1,5 +1,11 @@
 package io.millrace.connect.kafka;
 
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.Consumer;
+import java.time.Duration;
+import io.millrace.kafka.TopicScanner;
+import io.millrace.kafka.ConsumerProfile;
 import io.millrace.connect.feed.FeedEvent;
 import io.millrace.connect.feed.FeedStream.KeyAction;
 import io.millrace.data.ErrorCode;
@@ -45,6 +51,8 @@ final class FeedWriter implements AutoCloseable {
 
     /** Kafka refuses records that are an hour ahead of its clock. */
     private static final long MAX_AHEAD_MILLIS = 55 * 60_000;
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private final String name;
     private final String table;
@@ -296,6 +304,31 @@ final class FeedWriter implements AutoCloseable {
         try (CompactedTopic rows = CompactedTopic.committed(properties.clients(), topic)) {
             var unused = retries.retry(() -> {
                 rows.readToEnd(listener);
+                return true;
+            });
+        }
+    }
+
+    /** Reads the committed events of each partition from the first with at least a timestamp, perhaps more than once. */
+    void readSince(String topic, long timestampMillis, Predicate<ConsumerRecord<byte[], byte[]>> handler)
+            throws InterruptedException {
+        awaitOwnWrites();
+        Consumer<byte[], byte[]> consumer = properties
+                .clients()
+                .with(ConsumerConfig.ISOLATION_LEVEL_CONFIG, IsolationLevel.READ_COMMITTED)
+                .consumer(ConsumerProfile.SCAN);
+        try (TopicScanner scanner = new TopicScanner(consumer, topic, REQUEST_TIMEOUT)) {
+            var unused = retries.retry(() -> {
+                Map<TopicPartition, Long> ends = scanner.endOffsets(scanner.partitions());
+                Map<TopicPartition, Long> starts = new HashMap<>(ends);
+                Map<TopicPartition, Long> times = new HashMap<>();
+                ends.keySet().forEach(partition -> times.put(partition, timestampMillis));
+                consumer.offsetsForTimes(times, REQUEST_TIMEOUT).forEach((partition, first) -> {
+                    if (first != null) {
+                        starts.put(partition, first.offset());
+                    }
+                });
+                scanner.scan(starts, ends, null, handler);
                 return true;
             });
         }
