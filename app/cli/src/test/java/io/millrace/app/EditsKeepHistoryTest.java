@@ -237,8 +237,7 @@ class EditsKeepHistoryTest {
             awaitRows(up, "sums", "north 1", "south 12");
 
             expire(up, 2);
-            assertThat(CommandRun.of("reset", "report", "-C", folder.toString()).exitCode())
-                    .isZero();
+            up.command("reset", "report", "--yes");
             awaitRows(up, "sums", "south 10");
             awaitRows(up, "sums_events", "south 10");
         }

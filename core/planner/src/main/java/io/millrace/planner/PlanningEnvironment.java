@@ -36,7 +36,6 @@ import io.millrace.planner.tables.FileTables;
 import io.millrace.planner.tables.NamedFiles;
 import io.millrace.planner.tables.ServedCatalog;
 import io.millrace.planner.tables.TableDeclarations;
-import io.millrace.planner.tables.TransactionPrefix;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.EditableSyntax;
 import io.millrace.planner.text.FileName;
@@ -370,9 +369,9 @@ final class PlanningEnvironment {
         try {
             if (statement.plainTable().isPresent()) {
                 return environment.executeInternal(TableDeclarations.resolve(environment, statement, text));
-            } else if (TransactionPrefix.mayBeMissing(statement)
+            } else if (TableDeclarations.mayDifferForFlink(statement)
                     && environment.getParser().parse(text).get(0) instanceof CreateTableOperation create) {
-                return environment.executeInternal(TransactionPrefix.addTo(create));
+                return environment.executeInternal(TableDeclarations.forFlink(create, statement));
             }
             return environment.executeSql(text);
         } catch (Exception | LinkageError | AssertionError e) { // Flink lets a checked exception of its parser through.

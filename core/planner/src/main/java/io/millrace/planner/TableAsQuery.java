@@ -16,7 +16,6 @@ import io.millrace.planner.flinksql.ViewOrder;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.tables.ServedCatalog;
 import io.millrace.planner.tables.TableDeclarations;
-import io.millrace.planner.tables.TransactionPrefix;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.MaterializedSyntax;
 import io.millrace.planner.text.SqlError;
@@ -113,7 +112,7 @@ final class TableAsQuery {
         }
         return create(
                 given,
-                TransactionPrefix.addTo(both.getCreateTableOperation()),
+                TableDeclarations.forFlink(both.getCreateTableOperation(), given),
                 flink.createTable(both.getChild()),
                 order);
     }

@@ -99,6 +99,17 @@ class SharedMechanismsTest {
                 .containsOnly("FetchClient");
     }
 
+    /** Otherwise a new writer would fail after a quiet week, when the broker has forgotten its id. */
+    @Test
+    void transactionsAreWrittenByTransactionalWriterOrASink() {
+        assertThat(callers("org.apache.kafka.clients.producer.Producer", "beginTransaction"))
+                .containsOnly(
+                        "TransactionalWriter",
+                        "GatedProducer", // only passes the call on
+                        "RecordProducer"); // of sinks, which reconnect after any failure, and find the outcome in their
+        // markers
+    }
+
     /** These classes of Kafka change between its releases. */
     @Test
     void onlyTheBrokerUsesKafkasLogAndServer() {
@@ -120,6 +131,7 @@ class SharedMechanismsTest {
                         "Faults",
                         "LogFlusher",
                         "RoleAuthorizer",
+                        "SegmentRoller",
                         "TransactionDrain",
                         "ProduceClient", // puts record batches into a request
                         "FetchClient"); // takes the record batches out of a response

@@ -1,7 +1,6 @@
 package io.millrace.backbone;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -16,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  *     {@link EmbeddedBroker#close()} removes
  * @param autoCreateTopics whether a client that names a missing topic gets it created, as Kafka does by default
  * @param defaultPartitions partitions of a topic that is created without a count
- * @param retention how long events are kept in topics that do not say so themselves, by the events' own timestamps;
- *     zero or less keeps them for ever
  * @param brokerSettings further settings of Kafka's broker configuration, which win over the ones chosen here
  * @param outside where other machines reach it; null: nowhere
  * @param onFailure called once, on a broker thread, when the running broker fails for good (a full disk, for example)
@@ -28,7 +25,6 @@ public record BrokerOptions(
         @Nullable Path dataDirectory,
         boolean autoCreateTopics,
         int defaultPartitions,
-        Duration retention,
         Map<String, String> brokerSettings,
         @Nullable Outside outside,
         Consumer<BrokerException> onFailure) {
@@ -49,14 +45,13 @@ public record BrokerOptions(
                     BrokerException.Reason.BAD_OPTION,
                     "The broker's default number of partitions is " + defaultPartitions + "; it must be 1 or more.");
         }
-        Objects.requireNonNull(retention, "retention");
         brokerSettings = Map.copyOf(brokerSettings);
         Objects.requireNonNull(onFailure, "onFailure");
     }
 
     /** Port 9092 or any free one, a temporary directory, topics created on first use with one partition. */
     public static BrokerOptions defaults() {
-        return new BrokerOptions(KAFKA_PORT, true, null, true, 1, Duration.ofDays(7), Map.of(), null, failure -> {});
+        return new BrokerOptions(KAFKA_PORT, true, null, true, 1, Map.of(), null, failure -> {});
     }
 
     /** As {@link #defaults()} on any free port: what a test wants. */
@@ -72,7 +67,6 @@ public record BrokerOptions(
                 dataDirectory,
                 autoCreateTopics,
                 defaultPartitions,
-                retention,
                 brokerSettings,
                 outside,
                 onFailure);
@@ -81,15 +75,7 @@ public record BrokerOptions(
     /** The port wanted, and no other: starting fails when it is taken. */
     public BrokerOptions withExactPort(int newPort) {
         return new BrokerOptions(
-                newPort,
-                false,
-                dataDirectory,
-                autoCreateTopics,
-                defaultPartitions,
-                retention,
-                brokerSettings,
-                outside,
-                onFailure);
+                newPort, false, dataDirectory, autoCreateTopics, defaultPartitions, brokerSettings, outside, onFailure);
     }
 
     public BrokerOptions withDataDirectory(Path newDataDirectory) {
@@ -99,7 +85,6 @@ public record BrokerOptions(
                 newDataDirectory,
                 autoCreateTopics,
                 defaultPartitions,
-                retention,
                 brokerSettings,
                 outside,
                 onFailure);
@@ -112,7 +97,6 @@ public record BrokerOptions(
                 dataDirectory,
                 newAutoCreateTopics,
                 defaultPartitions,
-                retention,
                 brokerSettings,
                 outside,
                 onFailure);
@@ -125,7 +109,6 @@ public record BrokerOptions(
                 dataDirectory,
                 autoCreateTopics,
                 newDefaultPartitions,
-                retention,
                 brokerSettings,
                 outside,
                 onFailure);
@@ -138,7 +121,6 @@ public record BrokerOptions(
                 dataDirectory,
                 autoCreateTopics,
                 defaultPartitions,
-                retention,
                 newBrokerSettings,
                 outside,
                 onFailure);
@@ -152,7 +134,6 @@ public record BrokerOptions(
                 dataDirectory,
                 autoCreateTopics,
                 defaultPartitions,
-                retention,
                 brokerSettings,
                 newOutside,
                 onFailure);
@@ -165,7 +146,6 @@ public record BrokerOptions(
                 dataDirectory,
                 autoCreateTopics,
                 defaultPartitions,
-                retention,
                 brokerSettings,
                 outside,
                 newOnFailure);

@@ -76,10 +76,9 @@ final class BrokerSettings {
     private static void topics(Map<String, String> settings, BrokerOptions options) {
         settings.put("auto.create.topics.enable", Boolean.toString(options.autoCreateTopics()));
         settings.put("num.partitions", Integer.toString(options.defaultPartitions()));
-        boolean forEver = options.retention().isZero() || options.retention().isNegative();
-        settings.put(
-                "log.retention.ms",
-                forEver ? "-1" : Long.toString(options.retention().toMillis()));
+        // The broker has the only copy, so events stay until a topic is given a retention.
+        settings.put("log.retention.ms", "-1");
+        settings.put("log.roll.ms", Long.toString(SegmentRoller.ONLY_BY_SIZE));
         settings.put("default.replication.factor", "1");
         settings.put("min.insync.replicas", "1");
         for (String internal : List.of("offsets.topic", "transaction.state.log", "share.coordinator.state.topic")) {

@@ -169,6 +169,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
         broker.startup();
         LogFlusher.start(broker, gate);
+        SegmentRoller.start(broker, controller.controller());
         LogCompactor started = new LogCompactor(broker, holds);
         compactor = started;
         started.start();

@@ -11,6 +11,7 @@ import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.LocalTopics;
 import io.millrace.kafka.TopicAdmin;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -35,6 +39,7 @@ import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -126,6 +131,54 @@ public final class Topics implements AutoCloseable {
             throw failed("set '" + setting + "' of the topic '" + name + "' to " + value, e);
         } catch (InterruptedException e) {
             throw interrupted(e);
+        }
+    }
+
+    /** By topic, the settings for which it has values of its own. Topics that are missing, or may not be described, are left out. */
+    public Map<String, Map<String, String>> ownSettings(Collection<String> names) {
+        Map<String, Map<String, String>> settings = new HashMap<>();
+        List<ConfigResource> resources = names.stream()
+                .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
+                .toList();
+        if (resources.isEmpty()) {
+            return settings;
+        }
+        for (var topic : admin().describeConfigs(resources).values().entrySet()) {
+            try {
+                settings.put(
+                        topic.getKey().name(),
+                        await(topic.getValue()).entries().stream()
+                                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                                .collect(Collectors.toMap(ConfigEntry::name, entry -> String.valueOf(entry.value()))));
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof UnknownTopicOrPartitionException
+                        || e.getCause() instanceof AuthorizationException)) {
+                    throw failed("describe the topic '" + topic.getKey().name() + "'", e.getCause());
+                }
+            }
+        }
+        return settings;
+    }
+
+    /**
+     * Changes how long a topic keeps its events, even if it is compacted.
+     *
+     * @param retention null to keep them forever
+     */
+    public void setRetention(String name, @Nullable Duration retention) {
+        List<AlterConfigOp> changes = new ArrayList<>();
+        String millis = retention == null ? "-1" : Long.toString(retention.toMillis());
+        changes.add(new AlterConfigOp(new ConfigEntry(TopicConfig.RETENTION_MS_CONFIG, millis), OpType.SET));
+        if (retention != null) {
+            changes.add(new AlterConfigOp(
+                    new ConfigEntry(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE),
+                    OpType.APPEND));
+        }
+        try {
+            await(admin().incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes))
+                    .all());
+        } catch (ExecutionException e) {
+            throw explain("change the retention of", name, e.getCause());
         }
     }
 

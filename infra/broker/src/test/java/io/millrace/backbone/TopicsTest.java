@@ -74,8 +74,7 @@ class TopicsTest {
     void aTopicWithoutACountHasTheBrokersPartitions() {
         topics.create(TopicSpec.of("default-count"));
         assertThat(topics.describe("default-count").partitions()).isEqualTo(2);
-        assertThat(topics.describe("default-count").config())
-                .containsEntry("retention.ms", Long.toString(Duration.ofDays(7).toMillis()));
+        assertThat(topics.describe("default-count").config()).containsEntry("retention.ms", "-1");
     }
 
     @Test

@@ -31,9 +31,9 @@ public final class ServedFormat {
             Map.of("timestamp-format.standard", "ISO-8601", "encode.decimal-as-plain-number", "true");
 
     private static final int SHORT_ID_LENGTH = 8;
-    private static final Duration APPEND_ONLY_RETENTION = Duration.ofDays(7);
     private static final Duration COMPACTION_LAG = Duration.ofHours(1);
-    private static final String SEGMENT_BYTES = Integer.toString(64 << 20);
+    private static final int SEGMENT_BYTES = 64 << 20;
+    private static final Duration SEGMENT_AGE = Duration.ofMinutes(10);
 
     /** Kafka's default of 1 MB would refuse rows that the engine can process. */
     private static final String MAX_ROW_BYTES = Integer.toString(Limits.MAX_EVENT_BYTES);
@@ -79,7 +79,7 @@ public final class ServedFormat {
      * The definition of a table's topic. Kafka never compacts the active segment, so a keyed table's segments roll early.
      *
      * @param partitions empty for the broker's default
-     * @param retention empty to keep the rows of a keyed table until they are deleted, and others for 7 days
+     * @param retention empty to keep rows until they are deleted
      */
     public static NewTopic newTopic(
             String name, boolean hasPrimaryKey, Optional<Integer> partitions, Optional<Duration> retention) {
@@ -87,15 +87,19 @@ public final class ServedFormat {
         config.put(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, MAX_ROW_BYTES);
         if (hasPrimaryKey) {
             config.put(TopicConfig.CLEANUP_POLICY_CONFIG, retention.isPresent() ? "compact,delete" : "compact");
-            config.put(TopicConfig.SEGMENT_BYTES_CONFIG, SEGMENT_BYTES);
-            config.put(TopicConfig.SEGMENT_MS_CONFIG, millis(Duration.ofMinutes(10)));
+            config.put(TopicConfig.SEGMENT_BYTES_CONFIG, Integer.toString(SEGMENT_BYTES));
+            config.put(TopicConfig.SEGMENT_MS_CONFIG, millis(SEGMENT_AGE));
             config.put(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG, "0.5");
-            retention.ifPresent(time -> config.put(TopicConfig.RETENTION_MS_CONFIG, millis(time)));
         } else {
-            config.put(TopicConfig.CLEANUP_POLICY_CONFIG, "delete");
-            config.put(TopicConfig.RETENTION_MS_CONFIG, millis(retention.orElse(APPEND_ONLY_RETENTION)));
+            config.putAll(keepingAllRows());
         }
+        retention.ifPresent(time -> config.put(TopicConfig.RETENTION_MS_CONFIG, millis(time)));
         return new NewTopic(name, partitions, Optional.empty()).configs(config);
+    }
+
+    /** Whether these are the limits that {@link #newTopic} gives the segments of a keyed table. */
+    public static boolean areSegmentLimits(int bytes, long millis) {
+        return bytes == SEGMENT_BYTES && millis == SEGMENT_AGE.toMillis();
     }
 
     /** Where compaction cannot wait for the readers of a {@linkplain #newTopic topic}, it is delayed, so that they can replay after a crash. */

@@ -108,7 +108,7 @@ class ServedFormatTest {
     }
 
     @Test
-    void compactsKeyedTablesAndExpiresOthers() {
+    void expiresRowsOnlyWithARetention() {
         assertThat(config(true, Optional.empty()))
                 .isEqualTo(Map.of(
                         "cleanup.policy", "compact",
@@ -121,7 +121,15 @@ class ServedFormatTest {
                 .containsEntry("retention.ms", "3600000");
         assertThat(config(false, Optional.empty()))
                 .isEqualTo(Map.of(
-                        "cleanup.policy", "delete", "retention.ms", "604800000", "max.message.bytes", "16777216"));
+                        "cleanup.policy",
+                        "delete",
+                        "retention.ms",
+                        "-1",
+                        "retention.bytes",
+                        "-1",
+                        "max.message.bytes",
+                        "16777216"));
+        assertThat(config(false, Optional.of(Duration.ofHours(1)))).containsEntry("retention.ms", "3600000");
     }
 
     private static Map<String, String> config(boolean hasPrimaryKey, Optional<Duration> retention) {

@@ -114,6 +114,7 @@ public final class ServeServer implements AutoCloseable {
                         options.heartbeatMillis()));
         follower.follow(DeadLetters.TOPIC, deadLetters);
         follower.start();
+        sampler.measureDisk(() -> disk(options.tableFolder()));
         sampler.start();
         keeper.start();
     }

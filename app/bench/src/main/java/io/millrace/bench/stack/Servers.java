@@ -38,7 +38,8 @@ final class Servers {
     static Path folderOnDisk() throws IOException {
         for (Path parent : List.of(Path.of(System.getProperty("java.io.tmpdir")), Path.of("/var/tmp"))) {
             if (Files.isWritable(parent)
-                    && !List.of("tmpfs", "ramfs").contains(Files.getFileStore(parent).type())) {
+                    && !List.of("tmpfs", "ramfs")
+                            .contains(Files.getFileStore(parent).type())) {
                 return Files.createTempDirectory(parent, "millrace-bench");
             }
         }

@@ -3,7 +3,6 @@ package io.millrace.bench.stack;
 import io.millrace.base.FileTrees;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

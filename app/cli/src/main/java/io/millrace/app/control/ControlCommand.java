@@ -1,6 +1,9 @@
 package io.millrace.app.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.app.pipeline.Terminal;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -79,6 +82,11 @@ public abstract class ControlCommand implements Callable<Integer> {
                 description = "Send every sink all rows again, for example because it has lost them.")
         private boolean resends;
 
+        @Option(
+                names = {"--yes", "-y"},
+                description = "Do not ask if rows would be lost because their events have expired.")
+        private boolean acceptsLoss;
+
         public Reset() {
             super("reset");
         }
@@ -86,6 +94,24 @@ public abstract class ControlCommand implements Callable<Integer> {
         @Override
         String parameters() {
             return resends ? "?resend=true" : "";
+        }
+
+        @Override
+        JsonNode order(PipelineAccess client, String name) throws InterruptedException {
+            try {
+                if (!acceptsLoss) {
+                    return super.order(client, name);
+                }
+            } catch (PipelineAccess.LossException e) {
+                if (!new Terminal().confirm(e.getMessage() + ".")) {
+                    throw new MillraceException(
+                            ErrorCode.USAGE,
+                            String.valueOf(e.getMessage()),
+                            "Nothing was changed. Add --yes to accept the loss.",
+                            null);
+                }
+            }
+            return client.control(name, action() + (resends ? parameters() + "&" : "?") + PipelineAccess.ACCEPT_LOSS);
         }
     }
 
@@ -153,6 +179,10 @@ public abstract class ControlCommand implements Callable<Integer> {
         return "";
     }
 
+    JsonNode order(PipelineAccess client, String name) throws InterruptedException {
+        return client.control(name, action() + parameters());
+    }
+
     /** Prints the answer to an order, and returns whether the pipeline is well. */
     static boolean report(String name, JsonNode after) {
         String state = after.path("state").asText();
@@ -170,7 +200,7 @@ public abstract class ControlCommand implements Callable<Integer> {
                 parameters().isEmpty() && !action().equals("apply") ? service.access() : service.server();
         boolean isWell = true;
         for (String name : names) {
-            isWell &= report(name, client.control(name, action() + parameters()));
+            isWell &= report(name, order(client, name));
         }
         return isWell ? 0 : 1;
     }

@@ -38,7 +38,13 @@ final class DeployedAccess implements PipelineAccess {
     }
 
     @Override
-    public JsonNode control(String pipeline, String action) {
+    public JsonNode control(String pipeline, String request) {
+        String action = request.replace("?" + ACCEPT_LOSS, "");
+        if (request.equals("reset")) {
+            throw new LossException(
+                    "Resetting " + pipeline
+                            + " may discard rows that cannot be computed again: its sources cannot be checked without a server");
+        }
         PipelineStatus after = DeployedPipelines.apply(
                 folder,
                 pipeline,

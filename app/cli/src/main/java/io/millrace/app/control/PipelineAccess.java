@@ -6,6 +6,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The pipelines that a command is about, wherever they run. */
 interface PipelineAccess {
+    /** The query with which a reset accepts the loss of rows. */
+    String ACCEPT_LOSS = "accept-loss=true";
+
+    /** A reset was not carried out, because it would discard rows that cannot be computed again. */
+    final class LossException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        LossException(String message) {
+            super(message);
+        }
+    }
+
     /** Of the page and API; null if there is none, since all run elsewhere. */
     @Nullable
     URI address();

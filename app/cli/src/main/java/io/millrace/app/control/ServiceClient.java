@@ -1,6 +1,7 @@
 package io.millrace.app.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.access.LocalToken;
 import io.millrace.base.HttpClients;
 import io.millrace.base.Json;
@@ -93,6 +94,15 @@ final class ServiceClient implements PipelineAccess {
             }
             throw e;
         }
+    }
+
+    /** Null if the server keeps nothing on disk. */
+    @Nullable
+    JsonNode disk() {
+        return get("/api/disk", (status, body) -> status == 404 ? MissingNode.getInstance() : answer(status, body))
+                .optional("disk")
+                .filter(JsonNode::isObject)
+                .orElse(null);
     }
 
     /** What {@code /health} says, whether the server is healthy or not. */
@@ -218,6 +228,9 @@ final class ServiceClient implements PipelineAccess {
         JsonNode body = read(text);
         if (status != 200) {
             JsonNode error = body.path("error");
+            if (error.path("code").asText().equals("rows_would_be_lost")) {
+                throw new LossException(error.path("message").asText());
+            }
             throw new MillraceException(
                     status == 404 ? ErrorCode.NOT_FOUND : ErrorCode.UNAVAILABLE,
                     error.path("message").asText("The answer was " + status),

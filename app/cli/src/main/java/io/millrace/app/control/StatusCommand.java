@@ -50,6 +50,7 @@ public final class StatusCommand implements Callable<Integer> {
         JsonNode pipelines = client.pipelines();
         JsonNode backups = client instanceof ServiceClient server ? server.backups() : null;
         JsonNode memory = client instanceof ServiceClient server ? server.memory() : null;
+        JsonNode disk = client instanceof ServiceClient server ? server.disk() : null;
         JsonNode health = client instanceof ServiceClient server ? server.health() : MissingNode.getInstance();
         Optional<FolderClaim.Place> place =
                 service.place().filter(found -> found.url().equals(String.valueOf(client.address())));
@@ -67,6 +68,9 @@ public final class StatusCommand implements Callable<Integer> {
             if (memory != null) {
                 answer.set("memory", memory);
             }
+            if (disk != null) {
+                answer.set("disk", disk);
+            }
             if (backups != null) {
                 answer.set("backups", backups);
             }
@@ -77,6 +81,7 @@ public final class StatusCommand implements Callable<Integer> {
             System.out.print(StatusText.ofTables(health));
             System.out.print(OperatorText.of(pipelines, listsOperators));
             System.out.print(memory == null ? "" : "\n" + MemoryText.of(memory));
+            System.out.print(disk == null ? "" : DiskText.of(disk));
         }
         if (!isJson && client.address() != null) {
             System.out.println();

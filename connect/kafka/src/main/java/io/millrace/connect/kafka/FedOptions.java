@@ -23,9 +23,7 @@ public final class FedOptions {
     public static final ConfigOption<Duration> RETENTION = ConfigOptions.key("log.retention")
             .durationType()
             .noDefaultValue()
-            .withDescription(
-                    "How long events are kept, if the topic has to be created; 7 days if not given, and the newest of"
-                            + " each key for ever in tables that have one.");
+            .withDescription("How long events are kept; forever if not given.");
 
     public static final ConfigOption<String> ACCEPTED_GAP = ConfigOptions.key("log.accepted-gap")
             .stringType()

@@ -91,9 +91,7 @@ public final class ServedConnector implements KafkaBackedConnector {
         TableSink sink = new TableSink(new TableSink.Target(
                 table.name(),
                 topic.name(),
-                table.primaryKey().isEmpty() && !table.options().containsKey(ServedOptions.RETENTION.key())
-                        ? checkedTopic(table).configs(ServedFormat.keepingAllRows())
-                        : topic,
+                topic,
                 properties,
                 kafka,
                 layout,

@@ -46,8 +46,7 @@ public final class ServedOptions {
     public static final ConfigOption<Duration> RETENTION = ConfigOptions.key("retention")
             .durationType()
             .noDefaultValue()
-            .withDescription("How long rows are kept, if the topic has to be created; rows of a table with a primary"
-                    + " key are kept until they are deleted if not given, others 7 days.");
+            .withDescription("How long rows are kept; until they are deleted if not given.");
 
     public static final ConfigOption<String> INDEXES = ConfigOptions.key(ServedIndex.OPTION)
             .stringType()

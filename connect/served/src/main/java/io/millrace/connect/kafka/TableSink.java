@@ -45,7 +45,6 @@ final class TableSink implements MaintainedSink, KafkaSink.Neighbor {
     private volatile boolean tracksEnds;
 
     /**
-     * @param maintainedTopic its topic if a query defines it
      * @param kafka writes the same table with a producer
      * @param layout null if the table cannot take its rows as columns
      * @param log null if the table's broker has none
@@ -55,7 +54,7 @@ final class TableSink implements MaintainedSink, KafkaSink.Neighbor {
     record Target(
             String name,
             String topic,
-            NewTopic maintainedTopic,
+            NewTopic newTopic,
             ClientProperties properties,
             KafkaSink kafka,
             @Nullable TableLayout layout,
@@ -155,7 +154,7 @@ final class TableSink implements MaintainedSink, KafkaSink.Neighbor {
     @Override
     public void create() throws InterruptedException {
         try (TopicDirectory topics = new TopicDirectory(target.properties(), target.retries())) {
-            topics.create(target.maintainedTopic());
+            topics.create(target.newTopic());
         }
     }
 

@@ -99,7 +99,8 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
         }
         try (SeenIds seen = new SeenIds(settings.table(), settings.idRetention(), System.currentTimeMillis())) {
             if (settings.verifier().scheme().id().exists()) {
-                output.forEachKeySince(System.currentTimeMillis() - settings.idRetention().toMillis(), seen::restore);
+                output.forEachKeySince(
+                        System.currentTimeMillis() - settings.idRetention().toMillis(), seen::restore);
             }
             isConnected = true;
             if (!Webhooks.register(settings.route(), this)) {

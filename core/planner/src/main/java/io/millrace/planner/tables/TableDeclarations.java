@@ -3,6 +3,7 @@ package io.millrace.planner.tables;
 import io.millrace.optimizer.physical.TimeAttributes;
 import io.millrace.planner.postgres.catalog.PlainTable;
 import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
 import io.millrace.rewrite.BoundExpression;
 import io.millrace.rewrite.FlinkEnvironment;
 import java.util.List;
@@ -31,8 +32,19 @@ public final class TableDeclarations {
                 .plainTable()
                 .filter(table -> !statement.hasLeading("TEMPORARY"))
                 .map(table -> of(flink, statement, table))
-                .orElseGet(() -> TransactionPrefix.addTo(
-                        (CreateTableOperation) flink.getParser().parse(text).get(0)));
+                .orElseGet(() -> forFlink(
+                        (CreateTableOperation) flink.getParser().parse(text).get(0), statement));
+    }
+
+    /** Whether {@link #forFlink} may change the table of a statement. */
+    public static boolean mayDifferForFlink(SqlStatement statement) {
+        return TransactionPrefix.mayBeMissing(statement)
+                || (statement.kind() == StatementKind.CREATE_TABLE && RetentionOption.isIn(statement));
+    }
+
+    /** The table with the options that Flink's connectors expect. */
+    public static CreateTableOperation forFlink(CreateTableOperation create, SqlStatement statement) {
+        return TransactionPrefix.addTo(RetentionOption.removeFrom(create, statement));
     }
 
     /** @param statement gives the name */
@@ -52,16 +64,18 @@ public final class TableDeclarations {
             declared.watermark(watermark.column(), watermark.sql());
             schema = withWatermark(flink, schema, table.columns(), watermark);
         }
-        return TransactionPrefix.addTo(new CreateTableOperation(
-                identifier(flink, statement.definedPath().orElseThrow()),
-                new ResolvedCatalogTable(
-                        CatalogTable.newBuilder()
-                                .schema(declared.build())
-                                .options(table.options())
-                                .build(),
-                        schema),
-                statement.hasLeading("IF"),
-                false));
+        return forFlink(
+                new CreateTableOperation(
+                        identifier(flink, statement.definedPath().orElseThrow()),
+                        new ResolvedCatalogTable(
+                                CatalogTable.newBuilder()
+                                        .schema(declared.build())
+                                        .options(table.options())
+                                        .build(),
+                                schema),
+                        statement.hasLeading("IF"),
+                        false),
+                statement);
     }
 
     private static ResolvedSchema withWatermark(

@@ -111,7 +111,11 @@ public final class StateStore implements StateMirror, AutoCloseable {
         return mirrors.computeIfAbsent(
                 pipeline,
                 name -> new PipelineMirror(
-                        Objects.requireNonNull(states.toAbsolutePath().getParent()), states.resolve(name), root.resolve("pipelines").resolve(name), writer, gate));
+                        Objects.requireNonNull(states.toAbsolutePath().getParent()),
+                        states.resolve(name),
+                        root.resolve("pipelines").resolve(name),
+                        writer,
+                        gate));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.server.change;
 
+import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.StoredVersions.Version;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicInfo;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,6 +125,48 @@ public final class HistoryRule {
                             : "To accept the loss, put SET '" + OnChange.OPTION.key()
                                     + "' = 'rebuild' into that pipeline's file.",
                     null);
+        }
+    }
+
+    /**
+     * Why a reset would discard rows that the pipeline's sources no longer give; null if it would not.
+     *
+     * @param ofFile stands in for a version that stores no state, or whose state is damaged
+     */
+    public @Nullable String lossOfReset(String pipeline, @Nullable PlannedScript ofFile) {
+        PipelineStates states = context.project().states();
+        try {
+            PlannedScript stored = states.folderOf(pipeline)
+                    .map(folder -> states.scriptOf(pipeline, folder))
+                    .orElse(null);
+            if (stored != null) {
+                return firstLoss(stored, source -> context.history().loss(source, pipeline, stored));
+            }
+        } catch (MillraceException e) {
+            // What a damaged state includes is not known, so the sources must have every event.
+        }
+        return ofFile == null ? null : lossOfReset(ofFile);
+    }
+
+    /** The same for a version that may include every event of its sources. */
+    public @Nullable String lossOfReset(PlannedScript script) {
+        try {
+            return firstLoss(script, source -> context.history().loss(source, script));
+        } catch (MillraceException e) {
+            return "its sources cannot be checked: " + e.getMessage();
+        }
+    }
+
+    private @Nullable String firstLoss(PlannedScript script, Function<PlannedTable, @Nullable String> loss) {
+        try {
+            return script.sources().stream()
+                    .filter(source -> !hasGainedKey(source))
+                    .map(loss)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
+        } catch (BrokerException e) {
+            return "its sources cannot be checked: " + e.getMessage();
         }
     }
 

@@ -156,6 +156,22 @@ public final class ProjectChanges implements ChangeControl {
     }
 
     @Override
+    public @Nullable String lossOfReset(String name, boolean resends) {
+        PlannedScript wanted;
+        try {
+            wanted = factory.plans().plan(name);
+        } catch (MillraceException e) {
+            wanted = null; // an earlier version may run
+        }
+        if (elsewhere.has(name)) {
+            return wanted == null ? "its sources are not known" : context.rule().lossOfReset(wanted);
+        } else if (wanted != null) {
+            factory.requireResettable(name, wanted, resends);
+        }
+        return context.rule().lossOfReset(name, wanted);
+    }
+
+    @Override
     public @Nullable PipelineStatus resetAndResend(String name) {
         return order(
                 name,

@@ -32,6 +32,7 @@ import io.millrace.server.project.ProjectPlans;
 import io.millrace.server.project.RemotePipelines;
 import io.millrace.server.project.SqlFolder;
 import io.millrace.server.running.DeclaredReceivers;
+import io.millrace.server.running.DeclaredRetentions;
 import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.server.supervisor.Supervisor;
 import io.millrace.server.supervisor.SupervisorText;
@@ -60,6 +61,7 @@ public final class ProjectLoop implements AutoCloseable {
     private static final long LOOK_MILLIS = 500;
     private static final String FOLLOW_CATALOG = "finish a change of the project";
     private static final String HAND_OVER = "hand pipelines over to their clusters";
+    private static final String SET_RETENTION = "set the retention of topics";
     private static final String FOLLOW_JOBS = "follow the jobs on clusters";
 
     private final Liveness.Watch liveness = new Liveness.Watch("follows the SQL files");
@@ -73,6 +75,7 @@ public final class ProjectLoop implements AutoCloseable {
     private final HostedPipelines jobs;
     private final RemoteRebuilds rebuilds;
     private final DeclaredReceivers receivers;
+    private final DeclaredRetentions retentions;
     private Map<String, List<PlannedTable>> shownElsewhere = Map.of();
 
     /** The pipelines that have run in a job of the native engine, and not here since. */
@@ -135,6 +138,7 @@ public final class ProjectLoop implements AutoCloseable {
         this.files = new ProjectWatcher(factory.project(), elsewhere, factory.plans(), this::fileRead);
         this.jobs = new HostedPipelines(factory, supervisors, elsewhere, notices);
         this.receivers = new DeclaredReceivers(factory);
+        this.retentions = new DeclaredRetentions(factory, text -> notices.say(null, text));
         this.rebuilds = new RemoteRebuilds(
                 factory.project().folder(), elsewhere, new LocalLayers(factory), factory.servedTables()::holdOnly);
     }
@@ -170,6 +174,10 @@ public final class ProjectLoop implements AutoCloseable {
     /** Reads the files, and opens the editable tables. Returns the pipelines, for {@link #start}. */
     public List<ProjectWatcher.Change> load(PipelineAlerts alerts) {
         List<ProjectWatcher.Change> first = files.first();
+        // The broker looks for expired events half a minute after its start.
+        steps.attempt(
+                SET_RETENTION,
+                () -> retentions.removeFormerDefault(factory.plans().catalog()));
         SchemaFollower follower = new SchemaFollower(
                 factory.project().folder(),
                 factory.plans().runtime(),
@@ -438,6 +446,7 @@ public final class ProjectLoop implements AutoCloseable {
 
     private void takeUp(ProjectCatalog catalog) {
         steps.attempt("start the sources that receive events", () -> receivers.follow(catalog));
+        steps.attempt(SET_RETENTION, () -> retentions.follow(catalog));
         if (catalog.equals(lastCatalog)) {
             return;
         }

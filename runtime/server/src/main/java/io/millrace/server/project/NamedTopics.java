@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The Kafka topics that tables name. */
-final class NamedTopics {
+public final class NamedTopics {
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
     private NamedTopics() {}
@@ -38,7 +38,11 @@ final class NamedTopics {
         return topics;
     }
 
-    private static boolean isSame(String broker, String servers) {
+    /** Whether a table's {@code bootstrap.servers} name a broker. */
+    public static boolean isSame(String broker, String servers) {
+        if (servers.equals(broker)) {
+            return true;
+        }
         String port = broker.substring(broker.lastIndexOf(':') + 1);
         for (String server : servers.split(",")) {
             int colon = server.lastIndexOf(':');

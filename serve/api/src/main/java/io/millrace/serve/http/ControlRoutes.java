@@ -79,11 +79,26 @@ final class ControlRoutes {
             if (action == PipelineControl.Action.ROLLBACK && version != null) {
                 return changes().rollBackTo(name, version);
             }
+            if (action == PipelineControl.Action.RESET && !flag(context, "accept-loss")) {
+                requireNoLoss(name, flag(context, "resend"));
+            }
             return action == PipelineControl.Action.RESET && flag(context, "resend")
                     ? changes().resetAndResend(name)
                     : control.apply(name, action);
         });
         JsonResponses.answer(context, new Outcome(after.name(), after.state(), after.problem(), revision()));
+    }
+
+    private void requireNoLoss(String name, boolean resends) {
+        ChangeControl changes = control.changes();
+        String loss = changes == null ? null : changes.lossOfReset(name, resends);
+        if (loss != null) {
+            throw new ApiException(
+                    409,
+                    "rows_would_be_lost",
+                    "Resetting " + name + " discards rows that cannot be computed again: " + loss,
+                    "Add accept-loss=true to accept that.");
+        }
     }
 
     private void rewind(Context context) {

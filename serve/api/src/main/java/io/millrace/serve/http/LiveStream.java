@@ -10,6 +10,7 @@ import io.millrace.serve.log.DeadLetter;
 import io.millrace.serve.log.DeadLetters;
 import io.millrace.serve.log.NewestLog;
 import io.millrace.serve.objective.ObjectiveStatus;
+import io.millrace.serve.pipeline.DiskForecast;
 import io.millrace.serve.pipeline.MemoryReport;
 import io.millrace.serve.pipeline.PipelineHistory;
 import io.millrace.serve.pipeline.PipelineView;
@@ -93,6 +94,7 @@ final class LiveStream {
             long firingAlerts,
             List<ObjectiveStatus> objectives,
             MemoryReport memory,
+            DiskForecast.@Nullable Report disk,
             int processors) {}
 
     record DeadLetterNews(long total, List<DeadLetter> deadLetters) {}
@@ -175,6 +177,7 @@ final class LiveStream {
                         alerting.board().firing(),
                         alerting.objectives(),
                         memory.apply(user),
+                        sampler.disk(),
                         Runtime.getRuntime().availableProcessors()));
         JsonNode previous = sent.status;
         JsonNode tree = sent.takesPatches ? Json.mapper().valueToTree(status) : null;

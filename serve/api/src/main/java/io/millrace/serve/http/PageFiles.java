@@ -68,6 +68,7 @@ final class PageFiles {
             "dashboards.css",
             "dashboards.js",
             "panel.js",
+            "disk.js",
             "display.js",
             "filters.js",
             "timerange.js",

@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.log.DeadLetter;
 import io.millrace.serve.log.DeadLetters;
+import io.millrace.serve.pipeline.DiskForecast;
 import io.millrace.serve.pipeline.PipelineHistory;
 import io.millrace.serve.pipeline.PipelineView;
 import io.millrace.serve.pipeline.PrometheusMetrics;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What the pipelines do, for people and for Prometheus. */
 final class PipelineRoutes {
@@ -46,6 +48,7 @@ final class PipelineRoutes {
                 Route.get("/api/pipelines", context -> answer(context, list())),
                 Route.get("/api/pipelines/{name}", this::pipeline),
                 Route.get("/api/pipelines/{name}/watermarks", this::watermarks),
+                Route.get("/api/disk", context -> JsonResponses.answer(context, new Disk(sampler.disk()))),
                 Route.get("/api/dead-letters", this::deadLetters),
                 Route.get("/metrics", context -> context.contentType("text/plain; version=0.0.4; charset=utf-8")
                         .result(rights.hiddenFrom(rights.of(context))
@@ -55,6 +58,8 @@ final class PipelineRoutes {
     record PipelineList(long sampledAtMillis, List<PipelineView> pipelines) {}
 
     record PipelineDetail(@JsonUnwrapped PipelineView pipeline, List<PipelineHistory.Point> history) {}
+
+    record Disk(DiskForecast.@Nullable Report disk) {}
 
     record DeadLetterList(long total, List<DeadLetter> deadLetters) {}
 

@@ -38,6 +38,10 @@ public interface ChangeControl {
     @Nullable
     PipelineStatus rollBackTo(String name, String version);
 
+    /** Why a reset would discard rows that cannot be computed again; null if it would not. It throws if the reset would be refused anyway. */
+    @Nullable
+    String lossOfReset(String name, boolean resends);
+
     /** Resets a pipeline, and has it send every row again. */
     @Nullable
     PipelineStatus resetAndResend(String name);

@@ -1,5 +1,6 @@
 package io.millrace.serve.pipeline;
 
+import io.millrace.base.DiskSpace;
 import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
 import io.millrace.serve.table.ServedTable;
@@ -19,6 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,9 @@ public final class StatusSampler implements AutoCloseable {
     private volatile Sample newest = new Sample(0, 0, false, List.of(), Map.of());
     private volatile long sampledNanos = System.nanoTime();
     private volatile CpuMeter cpuMeter = CpuMeter.NONE;
+    private volatile Supplier<@Nullable DiskSpace> diskSpace = () -> null;
+    private volatile DiskForecast.@Nullable Report disk;
+    private final DiskForecast forecast = new DiskForecast();
 
     // Guarded by this.
     private final Map<String, CpuUse> cpu = new HashMap<>();
@@ -89,6 +94,16 @@ public final class StatusSampler implements AutoCloseable {
         cpuMeter = meter;
     }
 
+    /** @param space gives null if the process keeps nothing on disk */
+    public void measureDisk(Supplier<@Nullable DiskSpace> space) {
+        diskSpace = space;
+    }
+
+    /** Null if the process keeps nothing on disk, or the file system does not tell its size. */
+    public DiskForecast.@Nullable Report disk() {
+        return disk;
+    }
+
     /** The newest sample. One from before the pipelines were loaded is replaced first, if they are loaded now. */
     public Sample newest() {
         if (!newest.isComplete() && hasLoadedPipelines.getAsBoolean()) {
@@ -133,6 +148,8 @@ public final class StatusSampler implements AutoCloseable {
     }
 
     private void sample() {
+        DiskSpace space = diskSpace.get();
+        disk = space == null || space.totalBytes() == 0 ? null : forecast.observe(space, System.nanoTime());
         withStatuses(
                 (statuses, isComplete) -> sample(statuses, isComplete, System.nanoTime(), System.currentTimeMillis()));
     }

@@ -4,6 +4,7 @@ import { addView, changed } from "./store.js";
 import { address, remember } from "./router.js";
 import { bytes, duration, element, rate, setText, short, uptime } from "./format.js";
 import { coresText, loadsOf, stateWord } from "./load.js";
+import { diskCard } from "./disk.js";
 import { memoryCard } from "./memory.js";
 import { budgetBar, budgetText } from "./objectives.js";
 import { finder, followProject, folderTitle, matches, TOP } from "./outline.js";
@@ -58,7 +59,7 @@ export function openPipelines({ search, folder, sort }, signal) {
       : owners ? empty("No pipeline matches.") : empty("No pipeline is running.", "Pipelines come from the SQL files in the folder of millrace up."));
   }, signal);
   const toolbar = element("div", { class: "toolbar" }, ...finder(choice, "A pipeline, or a table that it writes", signal));
-  return [element("section", { class: "card", id: "pipeline-list" }, head("Pipelines", note), toolbar, failure.root, list, foot), memoryCard((name) => !owners || owners.has(name), signal)];
+  return [element("section", { class: "card", id: "pipeline-list" }, head("Pipelines", note), toolbar, failure.root, list, foot), memoryCard((name) => !owners || owners.has(name), signal), diskCard(signal)];
 }
 
 const heading = ({ name, key, figure }, sort, sortBy) => ({

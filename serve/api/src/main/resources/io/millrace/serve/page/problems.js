@@ -2,6 +2,7 @@
 
 import { addOverview, shownPipeline, state } from "./store.js";
 import { amend } from "./router.js";
+import { diskProblems } from "./disk.js";
 import { isBroken } from "./load.js";
 import { clock, element, setText } from "./format.js";
 
@@ -50,7 +51,7 @@ function find(status) {
     .filter((table) => table.state === "paused")
     .slice(0, 1)
     .map((table) => ({ pipeline: null, title: "Served tables are paused", message: table.message, hint: null, since: null, retryAt: null, isMild: false }));
-  return pipelines.concat(status.pipelines.filter((pipeline) => pipeline.next).map(coming), tables);
+  return pipelines.concat(status.pipelines.filter((pipeline) => pipeline.next).map(coming), tables, diskProblems(status.disk));
 }
 
 /** A version that takes over when it has caught up. */
