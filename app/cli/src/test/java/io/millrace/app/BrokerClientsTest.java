@@ -1,5 +1,6 @@
 package io.millrace.app;
 
+import io.millrace.testkit.AllGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.access.AccessFolder;
@@ -64,6 +65,7 @@ class BrokerClientsTest {
         StringBuilder sql = new StringBuilder();
         List.of("avro", "json", "protobuf").forEach(format -> sql.append(COPY.replace("FORMAT", format)));
         Files.writeString(folder.resolve("copy.sql"), sql);
+        Files.writeString(folder.resolve("access.sql"), AllGranted.SQL);
         int port = ServerProcess.freePort();
         broker = "127.0.0.1:" + port;
         access = new AccessFolder(AccessFolder.of(folder));

@@ -1,5 +1,6 @@
 package io.millrace.app;
 
+import io.millrace.testkit.AllGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,6 +55,7 @@ class ClientWorkTest {
         String reader = access.addUser("ann", Role.READ, "unused");
         String writer = access.addUser("walt", Role.WRITE, "unused");
         Files.writeString(project.resolve("millrace.yaml"), "dialect: postgres\n");
+        Files.writeString(project.resolve("access.sql"), AllGranted.SQL);
         String arguments =
                 "up --no-local-trust --port=0 --registry-port=0 --sql-port=0 --broker-port=0 --outside-port=0 --secure="
                         + secrets;
@@ -185,7 +187,7 @@ class ClientWorkTest {
                 "TABLE ticks")) {
             assertThat(run(olga, "DROP " + what)).as(what).isEmpty();
         }
-        assertThat(project).isDirectoryNotContaining("glob:**.sql");
+        assertThat(project.toFile().list((parent, name) -> name.endsWith(".sql"))).containsExactly("access.sql");
     }
 
     private Connection connect(String user, String password) throws SQLException {

@@ -38,7 +38,8 @@ class CreateIndexTest {
         define();
         Files.writeString(
                 folder.resolve("rights.sql"),
-                "CREATE POLICY own ON people USING (email = auth.uid()); CREATE INDEX owned ON people (email);");
+                "CREATE POLICY own ON people USING (email = auth.uid()); CREATE INDEX owned ON people (email);"
+                        + "GRANT SELECT ON people TO authenticated;");
         try (RunningFolder up =
                         new RunningFolder(folder, 1, "--allow-ddl", "--jwt-sql", "--jwt-secret", Signatures.SECRET);
                 PortScript db = up.port()) {

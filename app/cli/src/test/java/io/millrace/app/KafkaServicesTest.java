@@ -1,5 +1,7 @@
 package io.millrace.app;
 
+import io.millrace.access.Access;
+import io.millrace.testkit.AllGranted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -71,6 +73,7 @@ class KafkaServicesTest {
                         "provider",
                         OUTSIDE + "sasl.oauthbearer.expected.audience",
                         "kafka"));
+        Access.open(access.path()).enforce(() -> AllGranted.PRIVILEGES);
         try (EmbeddedBroker broker = EmbeddedBroker.start(options)) {
             send(broker);
             String sql = ManualExample.read("docs/reference/connectors/kafka.md")

@@ -1,5 +1,6 @@
 package io.millrace.app;
 
+import io.millrace.testkit.AllGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -44,6 +45,7 @@ class McpTest {
         McpClient.install();
         project = Files.createDirectory(home.resolve("shop"));
         Files.writeString(project.resolve("shop.sql"), SQL);
+        Files.writeString(project.resolve("access.sql"), AllGranted.SQL);
         access = new AccessFolder(home.resolve("secure"));
         access.certify(List.of("localhost", "127.0.0.1"), Instant.now());
         Files.writeString(home.resolve("rita"), access.addUser("rita", Role.READ, "unused") + "\n");

@@ -1,5 +1,6 @@
 package io.millrace.app;
 
+import io.millrace.testkit.AllGranted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,6 +50,7 @@ final class PolicyTables {
                         dialect,
                         ProjectCatalog.Options.DEFAULT)
                 .forReads();
+        served.setPolicies(served.policies().withPrivileges(AllGranted.PRIVILEGES));
         served.setPolicyEvaluator(new SqlPolicies(served, () -> definitions));
         for (String name : tables) {
             List<TableColumn> columns = definitions.declaredColumns(name).stream()

@@ -1,5 +1,6 @@
 package io.millrace.app;
 
+import io.millrace.testkit.AllGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.access.AccessFolder;
@@ -38,6 +39,7 @@ class ProtectedEditsTest {
         write("millrace.yaml", "dialect: postgres\n");
         write("docs.sql", "CREATE TABLE docs (id int PRIMARY KEY, tenant text, body text);");
         write("feed.sql", FEED + OWN + PICKED);
+        write("access.sql", AllGranted.SQL);
         CommandRun.succeed("secure", folder.toString());
         Path secure = AccessFolder.of(folder);
         https = HttpClient.newBuilder()

@@ -1,5 +1,6 @@
 package io.millrace.app;
 
+import io.millrace.testkit.AllGranted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -97,14 +98,7 @@ class RightsMatrixTest {
             Map.of("ann", Role.READ, "rita", Role.READ, "walt", Role.WRITE, "olga", Role.OPERATE);
 
     /** So that only ACLs restrict. */
-    private static final RowPolicies OPEN_BY_DEFAULT = RowPolicies.NONE.withPrivileges(new Privileges(
-            Map.of(),
-            Map.of(),
-            Map.of("public", new RelationPrivileges(Acl.EMPTY, Acl.UNRESTRICTED, Set.of())),
-            Roles.NONE,
-            Map.of(),
-            Map.of(),
-            Set.of()));
+    private static final RowPolicies OPEN_BY_DEFAULT = RowPolicies.NONE.withPrivileges(AllGranted.PRIVILEGES);
 
     private static final Map<String, String> PASSWORDS = new HashMap<>();
     private static final Deque<AutoCloseable> OPEN = new ArrayDeque<>();

@@ -1,5 +1,6 @@
 package io.millrace.app;
 
+import io.millrace.testkit.AllGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.rules.ProjectPolicies;
@@ -92,6 +93,20 @@ class RowPoliciesTest {
     }
 
     @Test
+    void aPolicyCountsInAnyFolder() throws IOException {
+        Files.writeString(Files.createDirectory(folder.resolve("policies")).resolve("orders.sql"), POLICY);
+        Files.writeString(
+                Files.createDirectory(folder.resolve("migrations")).resolve("1.sql"),
+                "CREATE TABLE users (id int); CREATE POLICY own ON storage.objects USING (true);");
+
+        ProjectPolicies files = read("", null);
+
+        assertThat(files.inForce().byTable()).containsOnlyKeys("shop.orders");
+        assertThat(files.inForce().byTable().get("shop.orders")).hasSize(1);
+        assertThat(files.errors()).isEmpty();
+    }
+
+    @Test
     void checkFindsAWrongTableOrColumn() throws IOException {
         var unused = read(
                 POLICY.replace("customer", "client") + "\nCREATE POLICY p ON ordrs TO authenticted USING (true);",
@@ -158,6 +173,7 @@ class RowPoliciesTest {
     @Test
     void streamsFollowRowsPoliciesAndExpiry() throws Exception {
         var unused = read(POLICY, null);
+        Files.writeString(folder.resolve("access.sql"), AllGranted.SQL);
         String token = Signatures.token("'sub':'ann'", Signatures.NEVER);
         try (RunningFolder up =
                         new RunningFolder(folder, 0, "--allow-ddl", "--jwt-sql", "--jwt-secret", Signatures.SECRET);

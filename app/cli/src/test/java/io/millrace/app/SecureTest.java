@@ -1,5 +1,6 @@
 package io.millrace.app;
 
+import io.millrace.testkit.AllGranted;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -80,8 +81,7 @@ class SecureTest {
                 CREATE TABLE words (word STRING) WITH ('connector' = 'served');
                 INSERT INTO words SELECT UPPER(word) FROM events;
                 """);
-        // These tests are about roles and ACLs. PrivilegesTest has the privileges.
-        Files.writeString(folder.resolve("access.sql"), "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO PUBLIC;");
+        Files.writeString(folder.resolve("access.sql"), AllGranted.SQL);
         access = folder.resolve(".millrace/secure");
         CommandRun made = CommandRun.of("secure", folder.toString());
         assertThat(made.exitCode()).as(made.err()).isZero();

@@ -1,5 +1,7 @@
 package io.millrace.serve;
 
+import io.millrace.serve.table.RowPolicies;
+import io.millrace.testkit.AllGranted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -93,6 +95,7 @@ class BrowseTest {
                 ServeOptions.of(broker.bootstrapServers())
                         .withAddress(new HttpAddress("127.0.0.1", 0, Set.of(), Access.open(folder))),
                 List::of);
+        server.tables().setPolicies(RowPolicies.NONE.withPrivileges(AllGranted.PRIVILEGES));
         api = new ApiClient(server.url());
         assertThat(api.get("/api/dead-letters/events").json().get("events"))
                 .as("before there is a topic")

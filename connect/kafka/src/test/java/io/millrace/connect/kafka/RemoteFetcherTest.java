@@ -1,5 +1,7 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.access.Access;
+import io.millrace.testkit.AllGranted;
 import static io.millrace.connect.kafka.KafkaFixture.sendValues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -223,6 +225,7 @@ class RemoteFetcherTest extends KafkaSourceCase {
         AccessFolder access = new AccessFolder(folder);
         assertThat(access.certify(List.of("localhost"), Instant.now())).isTrue();
         String password = access.addUser("ann", Role.READ, "localhost");
+        Access.open(folder).enforce(() -> AllGranted.PRIVILEGES);
         Properties file = new Properties();
         try (Reader text = Files.newBufferedReader(access.clientFile("ann"))) {
             file.load(text);
