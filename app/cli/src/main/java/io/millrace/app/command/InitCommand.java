@@ -112,7 +112,7 @@ final class InitCommand implements Callable<Integer> {
             copyTemplates(List.of(SETTINGS));
             SchemaImport.write(folder, DATABASE, address.declaration(server));
             System.out.println(folder.resolve(DATABASE).normalize());
-            SchemaImport.write(folder, AccessFile.PATH, AccessFile.CLOSED);
+            SchemaImport.write(folder, AccessFile.PATH, AccessFile.HEADER);
             System.out.println(folder.resolve(AccessFile.PATH).normalize());
             boolean isReady = found.write(ProjectOptions.of(folder), runtime);
             System.err.println(

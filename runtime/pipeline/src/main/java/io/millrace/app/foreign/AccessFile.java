@@ -15,9 +15,9 @@ public final class AccessFile {
     public static final String PATH = "access.sql";
 
     /** What a new project begins with. */
-    public static final String CLOSED = """
-            -- On a server with logins, a user can read only what is granted. Operators read everything.
-            ALTER DEFAULT PRIVILEGES REVOKE SELECT ON TABLES FROM PUBLIC;
+    public static final String HEADER = """
+            -- Who can read what, once the server has logins ('millrace secure'). Only operators need no grant.
+            -- The file of an imported view has the database's grants. Write your own here.
             """;
 
     private AccessFile() {}

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the stored schemas of a running project equal to its databases. It only writes their files, so a migration is an edit like any other. Of imported views and functions, it reports the {@link Drift}, and withholds what the database has restricted. */
+/**
+ * Keeps the stored schemas of a running project equal to its databases. It only writes their files, so a migration is an edit like any other. Of
+ * imported views and functions, it reports the {@link Drift}, and withholds what the database has restricted.
+ */
 public final class SchemaFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaFollower.class);
     private static final long POLL_MILLIS = 250;
@@ -49,6 +52,7 @@ public final class SchemaFollower implements AutoCloseable {
     private final Consumer<UnaryOperator<Protection>> protection;
     private volatile @Nullable ProjectCatalog newest;
     private volatile boolean isClosed;
+    private boolean knowsServers;
 
     /** @param protection applies a change, from any thread */
     public SchemaFollower(
@@ -71,8 +75,10 @@ public final class SchemaFollower implements AutoCloseable {
         List<ForeignServer> servers = ForeignServer.of(catalog);
         if (!isIncomplete) {
             List<String> names = servers.stream().map(ForeignServer::name).toList();
-            watches.keySet().retainAll(names);
-            protection.accept(now -> now.withholding(Map.of(), earlier -> !names.contains(earlier.server())));
+            if (watches.keySet().retainAll(names) || !knowsServers) {
+                protection.accept(now -> now.withholding(Map.of(), earlier -> !names.contains(earlier.server())));
+            }
+            knowsServers = true;
         }
         withholdUnrecorded(catalog);
         for (ForeignServer server : servers) {
@@ -89,7 +95,10 @@ public final class SchemaFollower implements AutoCloseable {
     /** Closes the views whose rights cannot be compared with the database's. */
     public void withholdUnrecorded(ProjectCatalog catalog) {
         for (ForeignServer server : ForeignServer.of(catalog)) {
-            protection.accept(now -> now.withholding(Restrictions.unrecorded(catalog, server), earlier -> false));
+            Map<String, Withheld> found = Restrictions.unrecorded(catalog, server);
+            if (!found.isEmpty()) {
+                protection.accept(now -> now.withholding(found, earlier -> false));
+            }
         }
     }
 
@@ -221,8 +230,12 @@ public final class SchemaFollower implements AutoCloseable {
             if (!isWanted() || !catalog.equals(newest)) {
                 return;
             }
-            protection.accept(
-                    now -> now.withholding(found, earlier -> earlier.server().equals(server.name())));
+            // The view of a file that cannot be read keeps running, and its stamp is not known.
+            boolean hasAllStamps = catalog.files().stream()
+                    .noneMatch(
+                            file -> file.error() != null && file.source().text().isEmpty());
+            protection.accept(now -> now.withholding(
+                    found, earlier -> hasAllStamps && earlier.server().equals(server.name())));
             List<Drift> reported = all.stream()
                     .filter(each -> each.change() != Drift.Change.RIGHTS || found.containsKey(each.name()))
                     .toList();

@@ -11,6 +11,7 @@ import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.names.Directive;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
+import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
@@ -67,7 +68,10 @@ public final class ProjectPolicies {
     public record Declared(
             ProjectFile file, SqlStatement statement, PolicyStatement parsed, String table, SearchPath path) {
         Stream<RowPolicy> policy() {
-            return Stream.ofNullable(parsed.policy()).map(written -> written.in(path));
+            String zone = file.optionAt(statement, ViewSettings.ZONE)
+                    .filter(name -> !name.equals("default"))
+                    .orElse(null);
+            return Stream.ofNullable(parsed.policy()).map(written -> written.in(path, zone));
         }
 
         public SqlError error(String reason, String hint) {
