@@ -1,10 +1,10 @@
 package io.millrace.app;
 
-import io.millrace.testkit.AllGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
+import io.millrace.testkit.AllGranted;
 import io.millrace.testkit.RequiredProgram;
 import io.millrace.testkit.ServerProcess;
 import java.io.Reader;

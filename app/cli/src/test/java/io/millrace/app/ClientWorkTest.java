@@ -1,12 +1,12 @@
 package io.millrace.app;
 
-import io.millrace.testkit.AllGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
 import io.millrace.server.project.FolderClaim;
+import io.millrace.testkit.AllGranted;
 import io.millrace.testkit.Await;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -187,7 +187,8 @@ class ClientWorkTest {
                 "TABLE ticks")) {
             assertThat(run(olga, "DROP " + what)).as(what).isEmpty();
         }
-        assertThat(project.toFile().list((parent, name) -> name.endsWith(".sql"))).containsExactly("access.sql");
+        assertThat(project.toFile().list((parent, name) -> name.endsWith(".sql")))
+                .containsExactly("access.sql");
     }
 
     private Connection connect(String user, String password) throws SQLException {

@@ -1,16 +1,16 @@
 package io.millrace.app;
 
-import io.millrace.access.Access;
-import io.millrace.testkit.AllGranted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.access.Access;
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
+import io.millrace.testkit.AllGranted;
 import io.millrace.testkit.ManualExample;
 import java.io.InputStream;
 import java.math.BigInteger;

@@ -1,11 +1,11 @@
 package io.millrace.app;
 
-import io.millrace.testkit.AllGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
+import io.millrace.testkit.AllGranted;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

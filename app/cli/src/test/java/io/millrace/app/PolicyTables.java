@@ -1,6 +1,5 @@
 package io.millrace.app;
 
-import io.millrace.testkit.AllGranted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,6 +24,7 @@ import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableRecord;
 import io.millrace.sql.policy.SqlPolicies;
+import io.millrace.testkit.AllGranted;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.millrace.app;
 
-import io.millrace.testkit.AllGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.access.AccessFolder;
 import io.millrace.base.AtomicFile;
+import io.millrace.testkit.AllGranted;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;

@@ -191,12 +191,13 @@ class RandomRightsTest {
             for (String table : RandomRights.TABLES) {
                 for (String reader : READERS) {
                     String copy = "rls_" + table;
-                    if (Files.exists(project.folder.resolve("views/" + copy + ".sql"))
-                            && !overHttp(reader, copy).equals(DENIED)) {
-                        faults.add("%s is not refused %s over HTTP\n".formatted(reader, copy));
-                    }
-                    if (!reader.equals(TOKEN) && !overSql(reader, table).equals(DENIED)) {
-                        faults.add("%s is not refused %s over SQL\n".formatted(reader, table));
+                    String ofCopy = Files.exists(project.folder.resolve("views/" + copy + ".sql"))
+                            ? overHttp(reader, copy)
+                            : DENIED;
+                    String ofTable = reader.equals(TOKEN) ? DENIED : overSql(reader, table);
+                    if (!ofCopy.equals(DENIED) || !ofTable.equals(DENIED)) {
+                        faults.add("%s gets %s of %s over HTTP, and %s of %s over SQL\n"
+                                .formatted(reader, ofCopy, copy, ofTable, table));
                     }
                 }
             }
@@ -271,7 +272,7 @@ class RandomRightsTest {
     }
 
     private static String nameOf(String view) {
-        return view.replace("public.", "");
+        return view.replaceFirst("^public\\.", "");
     }
 
     private static String fileOf(String view) {

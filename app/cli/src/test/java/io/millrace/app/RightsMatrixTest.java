@@ -1,6 +1,5 @@
 package io.millrace.app;
 
-import io.millrace.testkit.AllGranted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,10 +11,6 @@ import io.millrace.access.TokenVerifier;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
-import io.millrace.base.privileges.Acl;
-import io.millrace.base.privileges.Privileges;
-import io.millrace.base.privileges.RelationPrivileges;
-import io.millrace.base.privileges.Roles;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.ReadDefinitions;
@@ -40,6 +35,7 @@ import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.policy.SqlPolicies;
 import io.millrace.sql.wire.WireServer;
+import io.millrace.testkit.AllGranted;
 import io.millrace.testkit.Await;
 import java.io.Reader;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package io.millrace.app;
 
-import io.millrace.testkit.AllGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.rules.ProjectPolicies;
@@ -19,6 +18,7 @@ import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.testkit.AllGranted;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,6 +1,5 @@
 package io.millrace.app;
 
-import io.millrace.testkit.AllGranted;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.server.project.FolderClaim;
+import io.millrace.testkit.AllGranted;
 import io.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
