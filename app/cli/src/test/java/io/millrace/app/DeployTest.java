@@ -191,7 +191,7 @@ class DeployTest {
                     .findFirst()
                     .orElseThrow();
             assertThat(JobJar.planOf(jar)).contains("${file:").doesNotContain("secret-path");
-            run("reset", "tides", "-C", folder.toString());
+            run("reset", "tides", "--yes", "-C", folder.toString());
             Await.until("the alert comes again", () -> alerts.size() == 2);
 
             Files.writeString(Path.of(file), """

@@ -254,7 +254,7 @@ class LayersTest {
                     "the edit waits", () -> up.text("/api/pipelines/late").contains("rows would be lost"));
             fly(up, 5, "01 08:00");
             assertThat(counts(up, "late")).containsExactlyInAnyOrder("40", "60");
-            up.post("/api/pipelines/late/reset", Map.of());
+            up.post("/api/pipelines/late/reset?accept-loss=true", Map.of());
             RunningFolder.until("both are rebuilt", () -> counts(up, "worst").equals(List.of("1", "1")));
             assertThat(counts(up, "late")).containsExactlyInAnyOrder("5", "60");
         }

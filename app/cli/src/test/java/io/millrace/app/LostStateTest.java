@@ -198,7 +198,7 @@ class LostStateTest {
         assertRuns(command("apply", "totals", "--rebuild"));
         RunningFolder.until(
                 "it lacks the expired event", () -> NumberedEvents.sum(up, "totals", "events") == before + 19);
-        assertRuns(command("reset", "copies", "plain"));
+        assertRuns(command("reset", "copies", "plain", "--yes"));
         assertRuns(command("restart", "totals", "copies", "plain"));
 
         // The old copy does not know the rebuilt state.

@@ -183,7 +183,7 @@ class PlanAndRewindTest {
         RunningFolder.until("the last sale is copied", () -> read("copies").contains("{\"cents\":2}"));
         assertThat(read("copies")).hasSize(6);
 
-        assertThat(command("reset", "shop", "--resend").exitCode()).isZero();
+        assertThat(command("reset", "shop", "--resend", "--yes").exitCode()).isZero();
         RunningFolder.until(
                 "what is left is copied again, with the skipped event",
                 () -> read("copies").size() == 6 + 4);

@@ -2,6 +2,7 @@ package io.millrace.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.base.DiskSpace;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.project.ProjectOutline;
 import io.millrace.serve.project.ShownProject;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -72,6 +74,25 @@ class PageTest {
 
     private ServeServer startServer(int port) {
         return ServeServer.start(ServeOptions.of("unused").withAddress("127.0.0.1", port), log, () -> statuses.get());
+    }
+
+    @Test
+    void aFullDiskIsAProblem(@TempDir Path tables) throws Exception {
+        server.close();
+        server = ServeServer.start(
+                ServeOptions.of("unused").withAddress("127.0.0.1", 0).withTableFolder(tables), log, statuses);
+        browser.open(server.url() + "/#view=pipelines");
+        shows(" free. ", "#disk");
+
+        System.setProperty(DiskSpace.RESERVE_PROPERTY, Long.toString(Long.MAX_VALUE / 2));
+        try {
+            shows("new events are refused", "#disk");
+            open();
+            shows("The disk is full", "#problems");
+        } finally {
+            System.clearProperty(DiskSpace.RESERVE_PROPERTY);
+        }
+        noComplaints();
     }
 
     @Test

@@ -19,6 +19,11 @@ public final class DiskForecast {
     /** Anything slower is noise. */
     private static final long HORIZON_SECONDS = Duration.ofDays(3_650).toSeconds();
 
+    private static final long URGENT_SECONDS = Duration.ofDays(7).toSeconds();
+
+    /** A trend is trusted for so many times as long as it was measured. A minute of a first load says little about a week. */
+    private static final int MAX_EXTRAPOLATION = 100;
+
     private final Deque<Sample> samples = new ArrayDeque<>();
     private @Nullable Long bytesPerDay;
 
@@ -27,13 +32,15 @@ public final class DiskForecast {
     /**
      * @param growthBytesPerDay null until it has been measured; 0 if the use does not grow
      * @param fullInSeconds until only the reserve is left, and events are refused; null if that is not in sight
+     * @param urgent whether that is within a week, by a trend that has lasted long enough
      */
     public record Report(
             long freeBytes,
             long totalBytes,
             long reserveBytes,
             @Nullable Long growthBytesPerDay,
-            @Nullable Long fullInSeconds) {}
+            @Nullable Long fullInSeconds,
+            boolean urgent) {}
 
     /** Call it at least every few seconds. */
     Report observe(DiskSpace space, long nowNanos) {
@@ -47,7 +54,11 @@ public final class DiskForecast {
                     ? null
                     : Long.valueOf(Math.max(growthPerDay(SHORT_NANOS), growthPerDay(LONG_NANOS)));
         }
-        return new Report(space.freeBytes(), space.totalBytes(), space.reserveBytes(), bytesPerDay, fullIn(space));
+        Long seconds = fullIn(space);
+        long measuredSeconds =
+                Duration.ofNanos(nowNanos - samples.getFirst().nanos()).toSeconds();
+        boolean isUrgent = seconds != null && seconds <= Math.min(URGENT_SECONDS, MAX_EXTRAPOLATION * measuredSeconds);
+        return new Report(space.freeBytes(), space.totalBytes(), space.reserveBytes(), bytesPerDay, seconds, isUrgent);
     }
 
     private @Nullable Long fullIn(DiskSpace space) {

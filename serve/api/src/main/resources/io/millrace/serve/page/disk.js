@@ -4,8 +4,6 @@ import { addView } from "./store.js";
 import { bytes, element, setText, uptime } from "./format.js";
 import { head } from "./widgets.js";
 
-const SOON_SECONDS = 7 * 86400;
-
 function forecast({ growthBytesPerDay, fullInSeconds }) {
   if (fullInSeconds === 0) return "It is full, so new events are refused.";
   if (growthBytesPerDay === null) return "Its growth is being measured.";
@@ -14,9 +12,9 @@ function forecast({ growthBytesPerDay, fullInSeconds }) {
 
 const describe = (disk) => `${bytes(disk.freeBytes)} of ${bytes(disk.totalBytes)} free. ${forecast(disk)}`;
 
-/** For the list of problems: one if the disk will be full within a week, else none. */
+/** For the list of problems: one if the disk will be full soon, else none. */
 export function diskProblems(disk) {
-  if (!disk || disk.fullInSeconds === null || disk.fullInSeconds > SOON_SECONDS) return [];
+  if (!disk?.urgent) return [];
   const isFull = disk.fullInSeconds === 0;
   const days = Math.ceil(disk.fullInSeconds / 86400);
   const title = isFull ? "The disk is full" : `The disk will be full within ${days === 1 ? "a day" : `${days} days`}`;

@@ -19,11 +19,13 @@ class DiskForecastTest {
     @Test
     void extrapolatesToTheReserveOnceItHasATrend() {
         assertThat(fill(10, GB).fullInSeconds()).isNull();
+        assertThat(fill(60, GB).urgent()).isFalse();
 
         DiskForecast.Report report = fill(10 * HOUR_SECONDS, GB);
 
         assertThat(report.growthBytesPerDay()).isCloseTo(24 * GB, withinPercentage(1));
         assertThat(report.fullInSeconds()).isCloseTo(90 * HOUR_SECONDS, withinPercentage(1));
+        assertThat(report.urgent()).isTrue();
     }
 
     @Test
