@@ -148,7 +148,7 @@ class DoorTest {
         new AccessFolder(folder).certify(List.of("127.0.0.1"), Instant.now());
         new AccessFolder(folder).addUser("ann", Role.READ, "");
         HttpAddress address = new HttpAddress("127.0.0.1", 0, Set.of(), Access.open(folder));
-        InetAddress localhost = InetAddress.getByName("127.0.0.1");
+        InetAddress localhost = InetAddress.getLoopbackAddress();
 
         try (ServerSocket server = new ServerSocket(0, 1, localhost);
                 Socket client = new Socket(localhost, server.getLocalPort());
