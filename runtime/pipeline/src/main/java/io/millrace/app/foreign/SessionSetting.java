@@ -17,6 +17,8 @@ enum SessionSetting {
 
     private final Pattern usual;
     private final Pattern use;
+
+    @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable set
     private final Set<String> types;
 
     /** Regular expressions. */
