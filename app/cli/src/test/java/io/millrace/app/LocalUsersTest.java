@@ -1,5 +1,7 @@
 package io.millrace.app;
 
+import io.millrace.testkit.ServerProcess;
+import java.net.ConnectException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -85,6 +87,27 @@ class LocalUsersTest {
             assertThat(run(nobody, files)).doesNotContain("up.json");
             assertThat(run(nobody, "curl", "-s", "-w", "%{http_code}", url + "/health/live"))
                     .isEqualTo("200");
+        }
+    }
+
+    @Test
+    void flinkInTheProcessAnswersNoRequests() throws Exception {
+        int port = ServerProcess.freePort();
+        Files.delete(folder.resolve("millrace.yaml"));
+        Files.writeString(folder.resolve("pay.sql"), """
+                SET 'rest.bind-port' = '%d';
+                CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5');
+                CREATE TABLE seen (n INT) WITH ('connector' = 'served');
+                INSERT INTO seen SELECT n FROM ticks;""".formatted(port));
+
+        try (RunningFolder up = new RunningFolder(folder, 1, "--engine=flink")) {
+            RunningFolder.until("it has rows", () -> !up.rows("seen").isEmpty());
+
+            HttpRequest jobs = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/jobs"))
+                    .build();
+            assertThatThrownBy(() -> HttpClient.newHttpClient().send(jobs, HttpResponse.BodyHandlers.discarding()))
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(ConnectException.class);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.access.ThrowawayKeyStore;
 import io.millrace.app.flink.FlinkLetters;
 import io.millrace.app.flink.FlinkPlan;
 import io.millrace.data.Secrets;
@@ -67,6 +68,7 @@ final class MiniClusterRun implements RunningPipeline {
         configuration.put("parallelism.default", String.valueOf(parallelism));
         // Files, and rows of transactions, only appear with a checkpoint.
         configuration.putIfAbsent("execution.checkpointing.interval", CHECKPOINT_INTERVAL);
+        closeRestPort(configuration);
         this.letters = new FlinkLetters(deadLetters);
         try {
             // Flink's producers have no gate. A job that is fenced fails, and only this starts it again.
@@ -76,6 +78,20 @@ final class MiniClusterRun implements RunningPipeline {
             letters.close();
             throw e;
         }
+    }
+
+    /** Flink always opens it, and runs any job that it gets there. Nothing here uses it. */
+    private static void closeRestPort(Map<String, String> configuration) {
+        ThrowawayKeyStore own = ThrowawayKeyStore.get();
+        Map.of(
+                        "enabled", "true",
+                        "authentication-enabled", "true",
+                        "keystore", own.file().toString(),
+                        "truststore", own.file().toString(),
+                        "keystore-password", own.password(),
+                        "key-password", own.password(),
+                        "truststore-password", own.password())
+                .forEach((key, value) -> configuration.put("security.ssl.rest." + key, value));
     }
 
     @Override
