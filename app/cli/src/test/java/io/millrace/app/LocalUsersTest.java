@@ -1,7 +1,6 @@
 package io.millrace.app;
 
 import io.millrace.testkit.ServerProcess;
-import java.net.ConnectException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -91,7 +90,7 @@ class LocalUsersTest {
     }
 
     @Test
-    void flinkInTheProcessAnswersNoRequests() throws Exception {
+    void flinkInTheProcessAnswersNoPlainRequests() throws Exception {
         int port = ServerProcess.freePort();
         Files.delete(folder.resolve("millrace.yaml"));
         Files.writeString(folder.resolve("pay.sql"), """
@@ -105,9 +104,9 @@ class LocalUsersTest {
 
             HttpRequest jobs = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/jobs"))
                     .build();
-            assertThatThrownBy(() -> HttpClient.newHttpClient().send(jobs, HttpResponse.BodyHandlers.discarding()))
-                    .isInstanceOf(IOException.class)
-                    .isNotInstanceOf(ConnectException.class);
+            HttpResponse<String> answer = HttpClient.newHttpClient().send(jobs, HttpResponse.BodyHandlers.ofString());
+            assertThat(answer.headers().firstValue("Location").orElse(answer.body()))
+                    .startsWith("https://");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.access;
 
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FileTrees;
 import io.millrace.base.WorkFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,24 +11,14 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Instant;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A PKCS #12 file with a key that only this process has. It closes a library's port that cannot be turned off: the port demands this certificate of its
  * clients.
  */
-public record ThrowawayKeyStore(Path file, String password) {
-    private static @Nullable ThrowawayKeyStore ofProcess;
-
-    public static synchronized ThrowawayKeyStore get() {
-        if (ofProcess == null) {
-            ofProcess = create();
-        }
-        return ofProcess;
-    }
-
-    private static ThrowawayKeyStore create() {
-        Path file = WorkFolder.get().resolve("throwaway.p12");
+public record ThrowawayKeyStore(Path file, String password) implements AutoCloseable {
+    public static ThrowawayKeyStore create() {
+        Path file = WorkFolder.get().resolve(UUID.randomUUID() + ".p12");
         String password = UUID.randomUUID().toString();
         Pem own = Certificates.authority("Millrace", Instant.now());
         try {
@@ -45,5 +36,10 @@ public record ThrowawayKeyStore(Path file, String password) {
             throw new UncheckedIOException(e);
         }
         return new ThrowawayKeyStore(file, password);
+    }
+
+    @Override
+    public void close() {
+        FileTrees.deleteQuietly(file);
     }
 }

@@ -68,9 +68,9 @@ final class MiniClusterRun implements RunningPipeline {
         configuration.put("parallelism.default", String.valueOf(parallelism));
         // Files, and rows of transactions, only appear with a checkpoint.
         configuration.putIfAbsent("execution.checkpointing.interval", CHECKPOINT_INTERVAL);
-        closeRestPort(configuration);
         this.letters = new FlinkLetters(deadLetters);
-        try {
+        try (ThrowawayKeyStore own = ThrowawayKeyStore.create()) {
+            closeRestPort(configuration, own);
             // Flink's producers have no gate. A job that is fenced fails, and only this starts it again.
             ProcessLead.currentGate().confirm(Duration.ofSeconds(10));
             this.run = FlinkRun.start(FlinkPlan.of(script, name, letters, parallelism), configuration, userClasses);
@@ -81,8 +81,7 @@ final class MiniClusterRun implements RunningPipeline {
     }
 
     /** Flink always opens it, and runs any job that it gets there. Nothing here uses it. */
-    private static void closeRestPort(Map<String, String> configuration) {
-        ThrowawayKeyStore own = ThrowawayKeyStore.get();
+    private static void closeRestPort(Map<String, String> configuration, ThrowawayKeyStore own) {
         Map.of(
                         "enabled", "true",
                         "authentication-enabled", "true",
