@@ -130,6 +130,7 @@ class SharedMechanismsTest {
                         "EmbeddedBroker",
                         "Faults",
                         "LogFlusher",
+                        "OwnUserAcceptor",
                         "RoleAuthorizer",
                         "SegmentRoller",
                         "TransactionDrain",
