@@ -2,7 +2,7 @@
 # Runs the Maven that is kept beside this script, so that a fresh machine needs a JDK and nothing else.
 set -eu
 root=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
-version=3.9.11
+version=3.10.3
 maven="$root/.mvn/dist/apache-maven-$version"
 if [ ! -x "$maven/bin/mvn" ]; then
   unpacking="$root/.mvn/dist.$$"

@@ -79,7 +79,10 @@
     <test.tmpdir>${java.io.tmpdir}/millrace-test-${session.startTime.time}-${surefire.forkNumber}-${project.basedir.name}</test.tmpdir>
     <!-- The sources in every-test are compiled into all modules, and checked once, in dev/testkit. -->
     <errorprone.excluded>generated-test-sources|every-test</errorprone.excluded>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <!-- The release of the modules whose classes go into the jar of a job. Flink's images and hosted clusters run Java 17. -->
+    <job.release>17</job.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <flink.version>2.3.0</flink.version>
@@ -87,20 +90,19 @@
     <!-- As in the Kafka clients. -->
     <lz4.version>1.11.2</lz4.version>
     <zstd.version>1.5.7-17</zstd.version>
-    <jackson.version>2.20.1</jackson.version>
-    <debezium.version>3.7.1.Final</debezium.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
-    <duckdb.version>2.0.0.1</duckdb.version>
-    <mcp.version>2.2.0</mcp.version>
+    <jackson.version>2.23.1</jackson.version>
+    <debezium.version>3.8.0.Final</debezium.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
+    <mcp.version>2.2.1</mcp.version>
     <tribuo.version>4.3.2</tribuo.version>
-    <junit.version>5.14.1</junit.version>
+    <junit.version>6.1.3</junit.version>
     <!-- The first tier of the tests. .ci/parts has the others. -->
     <groups>!gate &amp; !programs &amp; !isolated &amp; (!slow | smoke)</groups>
     <excludedGroups>extended</excludedGroups>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <errorprone.version>2.42.0</errorprone.version>
-    <!-- Later ones refuse their JSpecify mode on most builds of JDK 17. -->
-    <nullaway.version>0.12.10</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- Settings and classes that the tests of every module have. -->
     <every.test>${maven.multiModuleProjectDirectory}/dev/testkit/src/every-test</every.test>
     <!-- "+" in modules that test generated classes. Elsewhere, checking the classes of libraries again is a fifth of a JVM's start. -->
@@ -114,7 +116,7 @@
       <dependency>
         <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-bom</artifactId>
-        <version>1.62.0</version>
+        <version>1.69.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -472,7 +474,7 @@
       <dependency>
         <groupId>org.apache.flink</groupId>
         <artifactId>flink-sql-connector-kafka</artifactId>
-        <version>5.0.0-2.2</version>
+        <version>5.1.0-2.3</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>
@@ -618,17 +620,23 @@
       <dependency>
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
-        <version>42.7.13</version>
+        <version>42.7.15</version>
       </dependency>
       <dependency>
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
         <version>3.5.11</version>
       </dependency>
+      <!-- Pulsar's client names an older one, which does not fit bcpkix. -->
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.tukaani</groupId>
         <artifactId>xz</artifactId>
-        <version>1.12</version>
+        <version>1.13</version>
       </dependency>
       <dependency>
         <groupId>org.apache.avro</groupId>
@@ -643,18 +651,18 @@
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
-        <version>4.32.1</version>
+        <version>4.37.1</version>
       </dependency>
       <!-- Its generated code must not be newer than protobuf-java. -->
       <dependency>
         <groupId>com.google.api.grpc</groupId>
         <artifactId>proto-google-common-protos</artifactId>
-        <version>2.63.1</version>
+        <version>2.85.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.5.0-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <!-- Stored state has its sort keys: see IcuCollators before you change the version. -->
@@ -665,12 +673,12 @@
       <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
-        <version>1.0.0</version>
+        <version>1.0.1</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
-        <version>2.6</version>
+        <version>2.7</version>
       </dependency>
       <dependency>
         <groupId>io.javalin</groupId>
@@ -696,12 +704,12 @@
       <dependency>
         <groupId>io.projectreactor</groupId>
         <artifactId>reactor-core</artifactId>
-        <version>3.9.0</version>
+        <version>3.9.1</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>
         <artifactId>jline</artifactId>
-        <version>3.30.6</version>
+        <version>4.7.1</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.angus</groupId>
@@ -711,7 +719,7 @@
       <dependency>
         <groupId>com.icegreen</groupId>
         <artifactId>greenmail</artifactId>
-        <version>2.1.5</version>
+        <version>2.1.19</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -722,7 +730,7 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
-        <version>1.15.5</version>
+        <version>1.18.1</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -732,7 +740,7 @@
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.5.20</version>
+        <version>1.6.10</version>
       </dependency>
       <dependency>
         <groupId>com.squareup.wire</groupId>
@@ -743,12 +751,12 @@
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
-        <version>2.0.21</version>
+        <version>2.5.0</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
-        <version>2.0.17</version>
+        <version>2.0.20</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
@@ -758,7 +766,7 @@
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
-        <version>1.4.1</version>
+        <version>1.5.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -794,15 +802,15 @@
       <plugins>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
@@ -810,10 +818,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
+          <!-- Later ones warn of every property in every module when they export one. -->
           <version>3.1.0</version>
         </plugin>
       </plugins>
@@ -821,7 +830,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
           <compilerArgs>
@@ -843,7 +852,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Most code of a test runs once or twice: compiling it well costs more than it saves, and so does sweeping it away.
                ShortLivedJvm explains the options for huge pages and the symbol table. -->
@@ -859,7 +868,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.46.1</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -882,7 +891,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>requirements</id>
@@ -892,9 +901,12 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Millrace builds on JDK 17 or newer.</message>
+                  <version>[25,)</version>
+                  <message>Millrace builds on JDK 25 or newer. Set JAVA_HOME to one.</message>
                 </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                </requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -970,6 +982,15 @@
                 <arg>-Xep:EqualsGetClass:OFF</arg>
                 <arg>-Xep:InlineMeSuggester:OFF</arg>
                 <arg>-Xep:ArrayRecordComponent:OFF</arg>
+                <!-- The engine compares arrays by identity on purpose. The others concern style. -->
+                <arg>-Xep:ReferenceEquality:OFF</arg>
+                <arg>-Xep:UnnamedVariable:OFF</arg>
+                <arg>-Xep:IfChainToSwitch:OFF</arg>
+                <arg>-Xep:MixedMutabilityReturnType:OFF</arg>
+                <arg>-Xep:BoxingComparator:OFF</arg>
+                <arg>-Xep:ExposedPrivateType:OFF</arg>
+                <arg>-Xep:InlineFormatString:OFF</arg>
+                <arg>-Xep:NotJavadoc:OFF</arg>
               </compilerArgs>
             </configuration>
             <executions>
@@ -1019,7 +1040,7 @@
               <dependency>
                 <groupId>org.codehaus.plexus</groupId>
                 <artifactId>plexus-compiler-javac-errorprone</artifactId>
-                <version>2.15.0</version>
+                <version>2.16.2</version>
               </dependency>
               <dependency>
                 <groupId>com.google.errorprone</groupId>

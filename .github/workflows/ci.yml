@@ -29,13 +29,20 @@ jobs:
       LANG: C.UTF-8
       CI_MAVEN_REPOSITORY: /opt/maven-repository
     steps:
-      - name: Install a JDK and basic tools
+      - name: Install basic tools
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git openjdk-17-jdk-headless procps zstd
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git procps zstd
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -25,13 +25,17 @@ jobs:
       MILLRACE_TEST_PROGRAMS: /opt/millrace-test-programs
       MINUTES: ${{ inputs.minutes || '180' }}
     steps:
-      - name: Install a JDK and basic tools
+      - name: Install basic tools
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git openjdk-17-jdk-headless procps
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git procps
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

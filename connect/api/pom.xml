@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-api</artifactId>
   <description>The API for connectors and formats, and the bridges to and from Flink's connectors.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -12,6 +12,10 @@
   <artifactId>millrace-connect</artifactId>
   <description>The connectors datagen, print and blackhole. Depending on it also brings the other built-in connectors and formats.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

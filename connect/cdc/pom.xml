@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-cdc</artifactId>
   <description>Tables of databases with every change: postgres-cdc, mysql-cdc.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -13,6 +13,8 @@
   <description>Made-up rows that look real: names, addresses, user agents.</description>
 
   <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+    <!-- Version 3 lacks the provider date, which expressions of users name. -->
     <datafaker.version>2.7.0</datafaker.version>
   </properties>
 

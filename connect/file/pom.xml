@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-file</artifactId>
   <description>The connector filesystem.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

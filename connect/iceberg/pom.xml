@@ -13,10 +13,11 @@
   <description>Tables of Apache Iceberg, read and written without Hadoop.</description>
 
   <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
     <iceberg.version>1.12.0</iceberg.version>
     <parquet.version>1.18.2</parquet.version>
     <hadoop.version>3.5.0</hadoop.version>
-    <jetty.version>11.0.25</jetty.version>
+    <jetty.version>11.0.26</jetty.version>
   </properties>
 
   <dependencies>

@@ -13,6 +13,7 @@
   <description>Tables of PostgreSQL, MariaDB and MySQL: read, looked up and written.</description>
 
   <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
     <flink.jdbc.version>4.1.0-2.2</flink.jdbc.version>
     <openlineage.version>1.32.0</openlineage.version>
   </properties>

@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-kafka</artifactId>
   <description>The connectors kafka and upsert-kafka, the dead-letter topic, and feeds.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -13,7 +13,8 @@
   <description>Data streams of Amazon Kinesis, read into the log first, and written.</description>
 
   <properties>
-    <aws.version>2.59.7</aws.version>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+    <aws.version>2.61.10</aws.version>
   </properties>
 
   <dependencies>

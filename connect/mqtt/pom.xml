@@ -13,6 +13,7 @@
   <description>Messages of devices: MQTT 3.1.1 and 5, read into the log first, and written.</description>
 
   <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
     <hivemq.version>1.4.2</hivemq.version>
   </properties>
 

@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-opensearch</artifactId>
   <description>Search indexes of OpenSearch and Elasticsearch: written.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

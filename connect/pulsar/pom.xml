@@ -13,6 +13,7 @@
   <description>Topics of Apache Pulsar, read into the log first, and written.</description>
 
   <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
     <pulsar.version>4.2.4</pulsar.version>
   </properties>
 

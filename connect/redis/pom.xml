@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-redis</artifactId>
   <description>Tables of Redis and Valkey: looked up and written.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

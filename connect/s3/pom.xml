@@ -13,7 +13,8 @@
   <description>Buckets of S3 as a file system of Java.</description>
 
   <properties>
-    <aws.version>2.59.7</aws.version>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+    <aws.version>2.61.10</aws.version>
   </properties>
 
   <dependencies>

@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-served</artifactId>
   <description>The connector served: writes, reads and looks up the topics of served tables.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

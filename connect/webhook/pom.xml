@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-webhook</artifactId>
   <description>The connector webhook.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -12,6 +12,10 @@
   <artifactId>millrace-base</artifactId>
   <description>Errors, limits, secrets, and the mechanisms that all layers share.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

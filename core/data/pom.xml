@@ -12,6 +12,10 @@
   <artifactId>millrace-data</artifactId>
   <description>Columns, batches and row views.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -12,6 +12,10 @@
   <artifactId>millrace-dataflow</artifactId>
   <description>The narrow waist: the contracts Operator, Source and Sink and their contexts.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -13,6 +13,7 @@
   <description>The epoch loop, workers, exchange, and the one table that turns plan nodes into operators.</description>
 
   <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
     <!-- Nearly all other modules wait for this one, so its tests take both processors. -->
     <forkCount>2</forkCount>
   </properties>

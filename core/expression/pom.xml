@@ -13,6 +13,7 @@
   <description>Plan expressions compiled to column loops, with a row fallback and the function library.</description>
 
   <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
     <verify.bytecode>+</verify.bytecode>
   </properties>
 

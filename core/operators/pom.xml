@@ -13,6 +13,7 @@
   <description>One file per plan node.</description>
 
   <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
     <!-- Nearly all other modules wait for this one, so its tests take both processors. -->
     <forkCount>2</forkCount>
     <verify.bytecode>+</verify.bytecode>

@@ -12,6 +12,10 @@
   <artifactId>millrace-optimizer</artifactId>
   <description>The logical plan, the passes that rewrite it, and the choice of operators.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

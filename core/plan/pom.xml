@@ -12,6 +12,10 @@
   <artifactId>millrace-plan</artifactId>
   <description>CompiledPlan JSON read into sealed plan records; explain text.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.flink</groupId>

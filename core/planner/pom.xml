@@ -12,6 +12,10 @@
   <artifactId>millrace-planner</artifactId>
   <description>SQL script to CompiledPlan, with a plan cache.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

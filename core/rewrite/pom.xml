@@ -12,6 +12,10 @@
   <artifactId>millrace-rewrite</artifactId>
   <description>The import of a query's logical tree, compiled against Flink's planner and run in a child of its class loader.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -12,6 +12,10 @@
   <artifactId>millrace-state</artifactId>
   <description>Keyed tables, timers and the bytes of a snapshot.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

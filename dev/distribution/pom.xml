@@ -21,7 +21,7 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-lang3</artifactId>
-      <version>3.18.0</version>
+      <version>3.22.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>
@@ -36,7 +36,7 @@
     <dependency>
       <groupId>org.vafer</groupId>
       <artifactId>jdeb</artifactId>
-      <version>1.14</version>
+      <version>1.15</version>
       <exclusions>
         <exclusion>
           <groupId>org.apache.maven</groupId>
@@ -52,7 +52,7 @@
     <dependency>
       <groupId>com.google.cloud.tools</groupId>
       <artifactId>jib-core</artifactId>
-      <version>0.27.3</version>
+      <version>0.28.1</version>
       <exclusions>
         <exclusion>
           <groupId>com.google.auth</groupId>
@@ -73,7 +73,7 @@
     <dependency>
       <groupId>org.cyclonedx</groupId>
       <artifactId>cyclonedx-core-java</artifactId>
-      <version>9.0.5</version>
+      <version>13.5.0</version>
     </dependency>
     <!-- The modules that do not come with the program, for the compatibility check. -->
     <dependency>

@@ -12,6 +12,10 @@
   <artifactId>millrace-http</artifactId>
   <description>What every HTTP server shares: the listener, TLS, logins and origin checks.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -12,6 +12,10 @@
   <artifactId>millrace-kafka-client</artifactId>
   <description>What every Kafka client shares: settings, logins, and the internal topics with their formats.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

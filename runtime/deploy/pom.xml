@@ -12,6 +12,10 @@
   <artifactId>millrace-deploy</artifactId>
   <description>Hands pipelines to Flink clusters and Kubernetes.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -12,6 +12,10 @@
   <artifactId>millrace-flink</artifactId>
   <description>The same plan on Flink: in the process, as a job jar, and through a cluster's REST API.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

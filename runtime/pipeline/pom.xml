@@ -12,6 +12,10 @@
   <artifactId>millrace-pipeline</artifactId>
   <description>Runs one planned script on either engine, with its state, and starts the services around it.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -58,7 +58,7 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>codemirror</artifactId>
-      <version>5.65.19</version>
+      <version>5.65.21</version>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>

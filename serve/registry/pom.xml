@@ -12,6 +12,10 @@
   <artifactId>millrace-registry</artifactId>
   <description>A schema registry in the process, over a topic of the log.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

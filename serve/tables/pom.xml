@@ -12,6 +12,10 @@
   <artifactId>millrace-tables</artifactId>
   <description>Served tables: their rows, and the follower that keeps them equal to their topics.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

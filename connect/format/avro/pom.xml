@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-avro</artifactId>
   <description>Avro, alone and with a schema registry: columnar, beside Flink's own formats for the planner.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

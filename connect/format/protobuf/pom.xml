@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-protobuf</artifactId>
   <description>Protobuf: columnar, beside Flink's own format for the planner.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

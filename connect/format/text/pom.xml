@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-text</artifactId>
   <description>The formats json, json-confluent, csv and raw.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

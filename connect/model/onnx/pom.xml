@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-onnx</artifactId>
   <description>Models in ONNX files, run in the process for ML_PREDICT.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

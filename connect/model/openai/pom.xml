@@ -12,6 +12,10 @@
   <artifactId>millrace-connect-openai</artifactId>
   <description>Models behind an OpenAI-compatible endpoint, for ML_PREDICT.</description>
 
+  <properties>
+    <maven.compiler.release>${job.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

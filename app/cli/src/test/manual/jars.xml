@@ -24,7 +24,7 @@
             <artifactItem>
               <groupId>org.apache.kafka</groupId>
               <artifactId>connect-file</artifactId>
-              <version>4.3.1</version>
+              <version>4.4.0</version>
             </artifactItem>
             <artifactItem>
               <groupId>org.apache.kafka</groupId>

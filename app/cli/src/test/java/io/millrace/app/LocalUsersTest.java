@@ -1,6 +1,5 @@
 package io.millrace.app;
 
-import io.millrace.testkit.ServerProcess;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
 import io.millrace.testkit.RequiredProgram;
+import io.millrace.testkit.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

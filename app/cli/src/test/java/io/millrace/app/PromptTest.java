@@ -59,7 +59,7 @@ class PromptTest {
                 Terminal.SignalHandler.SIG_DFL,
                 false,
                 attributes(),
-                new Size(200, 50));
+                Size.of(200, 50));
         System.setProperty("millrace.cache", CommandRun.cache().toString());
         io.millrace.app.pipeline.Terminal messages = new io.millrace.app.pipeline.Terminal(false);
         runtime = PipelineRuntime.create("127.0.0.1:1", messages);

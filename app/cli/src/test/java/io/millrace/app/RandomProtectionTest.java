@@ -195,7 +195,7 @@ class RandomProtectionTest {
                     IntStream.range(0, KINDS_OF_EDITS).forEach(kinds::add);
                     Collections.shuffle(kinds, random);
                 }
-                edit(kinds.remove(0));
+                edit(kinds.removeFirst());
                 if (step % 6 == 3 || random.nextInt(12) == 0) {
                     restart();
                 } else if (random.nextBoolean()) {

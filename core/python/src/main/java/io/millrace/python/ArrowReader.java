@@ -176,7 +176,6 @@ final class ArrowReader {
         return DecimalData.fromUnscaledBytes(bigEndian.array(), type.getPrecision(), type.getScale());
     }
 
-    /** Without the digits that the type lacks. */
     /** As a column of that precision stores it. Python's last datetime stays within its year. */
     private static long rounded(long micros, LogicalType type) {
         long nearest = truncated(micros + unit(type) / 2, type);

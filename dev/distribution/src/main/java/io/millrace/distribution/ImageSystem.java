@@ -25,7 +25,6 @@ final class ImageSystem {
             "libstdc++.so.6",
             "libgcc_s.so.1",
             "libz.so.1");
-    private static final int NATIVE_ACCESS = 24;
 
     private final Path own;
     private final Path target;
@@ -111,7 +110,7 @@ final class ImageSystem {
                 "",
                 "[JavaOptions]",
                 "java-options=-Dmillrace.home=" + HOME));
-        javaOptions(app, runtime.feature()).forEach(option -> lines.add("java-options=" + option));
+        javaOptions(app).forEach(option -> lines.add("java-options=" + option));
         files.add(new PackedFile("usr/bin/millrace", made.resolve("bin/millrace"), true));
         files.add(new PackedFile("usr/lib/libapplauncher.so", made.resolve("lib/libapplauncher.so"), true));
         files.add(new PackedFile(
@@ -119,12 +118,9 @@ final class ImageSystem {
     }
 
     /** Those that the script {@code millrace} gives a server, as far as they can be fixed in advance. */
-    static List<String> javaOptions(Path app, int feature) throws IOException {
+    static List<String> javaOptions(Path app) throws IOException {
         List<String> options = new ArrayList<>();
         addOptions(options, app.resolve("program.jvmoptions"));
-        if (feature >= NATIVE_ACCESS) {
-            addOptions(options, app.resolve("program-24.jvmoptions"));
-        }
         addOptions(options, app.resolve("native.jvmoptions"));
         // A fixed young generation would take all of a small heap, so it gets a fifth. Without the adaptive size policy
         // it

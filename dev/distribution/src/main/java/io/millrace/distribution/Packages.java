@@ -113,7 +113,6 @@ public final class Packages {
                 new PackedFile("app/linux.jvmoptions", root.resolve("app/linux.jvmoptions")),
                 new PackedFile("app/native.jvmoptions", root.resolve("app/native.jvmoptions")),
                 new PackedFile("app/program.jvmoptions", root.resolve("app/program.jvmoptions")),
-                new PackedFile("app/program-24.jvmoptions", root.resolve("app/program-24.jvmoptions")),
                 new PackedFile("lib/README.txt", files.resolve("lib/README.txt")),
                 new PackedFile("millrace", root.resolve("millrace"))));
         found.addAll(PackedFile.below(lib, "app/lib"));

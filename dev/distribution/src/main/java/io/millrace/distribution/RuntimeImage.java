@@ -76,10 +76,6 @@ final class RuntimeImage {
         return PackedFile.below(folder, "runtime");
     }
 
-    int feature() {
-        return feature(jdk);
-    }
-
     Path jdk() {
         return jdk;
     }

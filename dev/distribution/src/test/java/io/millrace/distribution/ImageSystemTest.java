@@ -21,8 +21,7 @@ class ImageSystemTest {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(memory.split(" ", -1)));
-        command.addAll(
-                ImageSystem.javaOptions(Path.of("../../app"), Runtime.version().feature()));
+        command.addAll(ImageSystem.javaOptions(Path.of("../../app")));
         command.addAll(List.of("-XX:+PrintFlagsFinal", "-version"));
         Process java = new ProcessBuilder(command).redirectErrorStream(true).start();
         String flags = new String(java.getInputStream().readAllBytes(), UTF_8);

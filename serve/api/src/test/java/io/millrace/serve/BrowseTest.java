@@ -1,7 +1,5 @@
 package io.millrace.serve;
 
-import io.millrace.serve.table.RowPolicies;
-import io.millrace.testkit.AllGranted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,8 +20,10 @@ import io.millrace.serve.log.DeadLetters;
 import io.millrace.serve.log.EventWriter;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.serve.log.KafkaLogClients;
+import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.testkit.AllGranted;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Chromium;
 import java.io.ByteArrayInputStream;

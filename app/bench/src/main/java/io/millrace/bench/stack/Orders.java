@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the events of an {@link OrderProject}, and keeps the sum that its views must reach. Probes may come from a second thread. */
 final class Orders {
@@ -26,7 +27,7 @@ final class Orders {
 
     private final String topic;
     private final SplittableRandom random = new SplittableRandom(1);
-    private final AtomicReference<Exception> failure = new AtomicReference<>();
+    private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     private long sent;
     private long cents;
     private long probes;

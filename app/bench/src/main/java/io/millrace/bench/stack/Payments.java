@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the benchmark's events, and keeps the table that they must lead to. Every instance sends the same ones. */
 final class Payments {
@@ -32,7 +33,7 @@ final class Payments {
     private final long[] counts;
     private final long[] totals;
     private final SplittableRandom random = new SplittableRandom(1);
-    private final AtomicReference<Exception> failure = new AtomicReference<>();
+    private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     private final AtomicLong acknowledgedProbes = new AtomicLong();
     private long sent;
 

@@ -132,11 +132,9 @@ public final class ProjectBench {
         }
     }
 
-    /** As the launcher does, where Java can: the first run leaves its classes for the next. */
+    /** As the launcher does: the first run leaves its classes for the next. */
     private static List<String> classArchive(Path folder) {
-        return Runtime.version().feature() < 19
-                ? List.of()
-                : List.of("-XX:+AutoCreateSharedArchive", "-XX:SharedArchiveFile=" + folder.resolve("classes.jsa"));
+        return List.of("-XX:+AutoCreateSharedArchive", "-XX:SharedArchiveFile=" + folder.resolve("classes.jsa"));
     }
 
     private static Start start(MillraceServer server, List<String> options, OrderProject project, Orders orders)

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** The SDK's stdio transport, extended to tell when and why its session ends, and to take responses from many threads. */
@@ -61,7 +62,7 @@ final class StdioTransport extends StdioServerTransportProvider {
     }
 
     /** One at a time: the SDK ends the session if a thread waits for more than 100 ms while another one enqueues. */
-    private synchronized CompletableFuture<Void> enqueue(
+    private synchronized CompletableFuture<@Nullable Void> enqueue(
             McpServerTransport transport, McpSchema.JSONRPCMessage message) {
         return transport.sendMessage(message).toFuture();
     }

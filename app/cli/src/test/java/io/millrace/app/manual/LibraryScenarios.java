@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** The examples that need a jar in {@code lib/}. */
 final class LibraryScenarios {
-    private static final String PLUGIN = "connect-file-4.3.1.jar";
+    private static final String PLUGIN = "connect-file-4.4.0.jar";
 
     private LibraryScenarios() {}
 

@@ -216,7 +216,8 @@ final class RandomProject {
 
     /** Later relations are more likely, which makes layers. */
     private Relation relation() {
-        return relations.get(Math.max(random.nextInt(relations.size()), random.nextInt(relations.size())));
+        int first = random.nextInt(relations.size());
+        return relations.get(Math.max(first, random.nextInt(relations.size())));
     }
 
     private String aggregate() {

@@ -161,6 +161,7 @@ final class MysqlJsonText implements JsonFormatter {
         value("base64:type" + type.getCode() + ":" + BASE64.encodeToString(value));
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation's library is not a dependency
     private void format(String pattern, Object... values) {
         text.append(String.format(Locale.ROOT, pattern, values));
     }

@@ -12,8 +12,8 @@ import io.millrace.testkit.RequiredProgram;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,8 +53,9 @@ class PyIcebergTest {
                 "5|10:30 a/b|4|None",
                 "6|other|6|new");
         assertThat(read.lines())
-                .containsExactlyElementsOf(
-                        Stream.concat(expected.stream(), expected.stream()).toList());
+                .containsExactlyElementsOf(Collections.nCopies(2, expected).stream()
+                        .flatMap(List::stream)
+                        .toList());
     }
 
     private static void write(Path warehouse, String format) throws Exception {

@@ -37,13 +37,6 @@ final class EventTraces {
 
     private static final TextMapGetter<Headers> HEADERS = new TextMapGetter<>() {
         @Override
-        public Iterable<String> keys(Headers headers) {
-            return java.util.stream.Stream.of(headers.toArray())
-                    .map(Header::key)
-                    .toList();
-        }
-
-        @Override
         public @Nullable String get(@Nullable Headers headers, String name) {
             Header header = headers == null ? null : headers.lastHeader(name);
             return header == null || header.value() == null ? null : new String(header.value(), StandardCharsets.UTF_8);

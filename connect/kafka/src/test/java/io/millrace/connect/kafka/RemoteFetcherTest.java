@@ -1,11 +1,10 @@
 package io.millrace.connect.kafka;
 
-import io.millrace.access.Access;
-import io.millrace.testkit.AllGranted;
 import static io.millrace.connect.kafka.KafkaFixture.sendValues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.access.Access;
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
 import io.millrace.backbone.BrokerOptions;
@@ -15,6 +14,7 @@ import io.millrace.backbone.TopicSpec;
 import io.millrace.connect.kafka.KafkaFixture.Run;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.testkit.AllGranted;
 import io.millrace.testkit.Await;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;

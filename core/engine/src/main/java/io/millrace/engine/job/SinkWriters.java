@@ -195,7 +195,7 @@ final class SinkWriters implements AutoCloseable {
                         writer.node.table(),
                         () -> writer.sink.commit(
                                 pipeline.position().epoch() + epoch,
-                                Stream.ofNullable(staged).toList())));
+                                Stream.<StagedOutput>ofNullable(staged).toList())));
             }
             writer.delivered = Math.max(writer.delivered, epoch);
         }

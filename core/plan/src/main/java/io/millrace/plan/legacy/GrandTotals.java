@@ -73,7 +73,8 @@ final class GrandTotals {
             if (reader instanceof Exchange) {
                 addFilters(plan, reader, copy, passed, filters);
             } else if (reader instanceof Calc calc) {
-                Stream<Expression> own = Stream.ofNullable(calc.condition()).map(condition -> over(condition, copy));
+                Stream<Expression> own =
+                        Stream.<Expression>ofNullable(calc.condition()).map(condition -> over(condition, copy));
                 addFilters(
                         plan,
                         calc,

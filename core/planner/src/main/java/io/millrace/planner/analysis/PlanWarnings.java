@@ -143,7 +143,7 @@ public final class PlanWarnings {
             return Stream.concat(join.joinConditions().stream(), Stream.ofNullable(join.condition()))
                     .filter(Objects::nonNull);
         }
-        return Stream.ofNullable(joinOf(node)).flatMap(join -> Stream.ofNullable(join.nonEquiCondition()));
+        return Optional.ofNullable(joinOf(node)).map(join -> join.nonEquiCondition()).stream();
     }
 
     private static @Nullable JoinSpec joinOf(PlanNode node) {

@@ -85,7 +85,7 @@ final class StateTransfer {
             int id = id(node);
             List<Integer> found = known.getOrDefault(stateKey(node, meaningsAfter), List.of());
             boolean isKnown = !found.isEmpty();
-            numbers.put(id, isKnown ? found.remove(0) : ++next);
+            numbers.put(id, isKnown ? found.remove(/* index */ 0) : ++next);
             boolean isSource = isOf(node, SOURCE);
             // A node that follows one which goes on has a past, too.
             if (isSource ? isKnown : after.inputs(node).stream().anyMatch(input -> goingOn.contains(id(input)))) {

@@ -9,12 +9,14 @@ import com.sun.net.httpserver.HttpServer;
 import io.millrace.app.flink.FlinkPlan;
 import io.millrace.app.flink.KafkaDelivery;
 import io.millrace.app.flink.KafkaScan;
+import io.millrace.app.job.JobSpec;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.StartOffsets;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.connect.kafka.TopicPosition;
 import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.engine.job.JobPipeline;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
@@ -22,6 +24,9 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.pipeline.PipelineControl;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.classfile.ClassFile;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -31,10 +36,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.jar.JarFile;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -213,6 +221,39 @@ class FlinkDeployerTest {
                             "lib/(flink-sql-connector-kafka|jackson|commons-text|opentelemetry-(api|context))-.*"));
         }
         assertThat(Files.size(file)).isLessThan(16_000_000);
+    }
+
+    @Test
+    void aJobRunsOnTheJavaOfFlinksImages() throws Exception {
+        JobSpec.Pipeline shop = new JobSpec.Pipeline(
+                "shop",
+                plan(NO_BROKER),
+                new JobPipeline.Tables(Map.of(), Map.of(), Set.of(), Set.of(), Set.of(), Set.of()),
+                1);
+        JobSpec spec = new JobSpec("shop", NO_BROKER, Map.of(), "UTC", List.of(shop), List.of(), Map.of());
+        Path file = folder.resolve("job.jar");
+        ClusterJar.of(spec, runtime, List.of()).write(file);
+
+        Map<String, Integer> versions = new TreeMap<>();
+        try (InputStream jar = Files.newInputStream(file)) {
+            addClassVersions(jar, versions);
+        }
+
+        assertThat(versions).containsKey("io/millrace/app/job/JobMain.class");
+        versions.values().removeIf(version -> version <= ClassFile.JAVA_17_VERSION);
+        assertThat(versions).as("their modules need job.release in pom.xml").isEmpty();
+    }
+
+    private static void addClassVersions(InputStream jar, Map<String, Integer> versions) throws IOException {
+        ZipInputStream entries = new ZipInputStream(jar);
+        for (ZipEntry entry = entries.getNextEntry(); entry != null; entry = entries.getNextEntry()) {
+            String name = entry.getName();
+            if (name.endsWith(".jar")) {
+                addClassVersions(entries, versions);
+            } else if (name.endsWith(".class") && !name.startsWith("META-INF/")) {
+                versions.put(name, ClassFile.of().parse(entries.readAllBytes()).majorVersion());
+            }
+        }
     }
 
     @Test

@@ -548,7 +548,7 @@ public final class OfflineProject {
     }
 
     private static Stream<SqlStatement> statements(ProjectFile file) {
-        return Stream.ofNullable(file.script()).flatMap(script -> script.statements().stream());
+        return Stream.<Script>ofNullable(file.script()).flatMap(script -> script.statements().stream());
     }
 
     /** Where an error without a position is shown: at the table that it names, or else at its pipeline. */

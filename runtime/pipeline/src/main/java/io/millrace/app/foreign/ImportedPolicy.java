@@ -27,7 +27,7 @@ record ImportedPolicy(String name, boolean isRestrictive, List<String> roles, St
      */
     static String statements(
             String table, @Nullable List<ImportedPolicy> policies, boolean usesInputs, @Nullable ProjectFile before) {
-        List<PolicyStatement> earlier = Stream.ofNullable(before)
+        List<PolicyStatement> earlier = Stream.<ProjectFile>ofNullable(before)
                 .flatMap(file -> file.directives().stream())
                 .flatMap(statement -> Directive.of(statement).stream())
                 .flatMap(each ->

@@ -71,7 +71,7 @@ public final class ProjectPolicies {
             String zone = file.optionAt(statement, ViewSettings.ZONE)
                     .filter(name -> !name.equals("default"))
                     .orElse(null);
-            return Stream.ofNullable(parsed.policy()).map(written -> written.in(path, zone));
+            return Stream.<RowPolicy>ofNullable(parsed.policy()).map(written -> written.in(path, zone));
         }
 
         public SqlError error(String reason, String hint) {
@@ -251,7 +251,7 @@ public final class ProjectPolicies {
     public List<SqlError> checkRoles(Predicate<String> isUser) {
         return declared.stream()
                 .flatMap(
-                        each -> Stream.ofNullable(each.parsed().policy())
+                        each -> Stream.<RowPolicy>ofNullable(each.parsed().policy())
                                 .flatMap(policy ->
                                         policy
                                                 .unknownRoles(isUser.or(

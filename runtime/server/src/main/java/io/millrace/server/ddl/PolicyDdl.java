@@ -80,7 +80,8 @@ final class PolicyDdl {
     private void create(PolicyStatement statement, String table, String text) throws IOException {
         TableDescriptor columns =
                 files.descriptor(table).orElseThrow(() -> SqlTables.unknown(table, served.names(), -1));
-        files.dependOn(Stream.ofNullable(TableDdl.find(catalog, table)).toList());
+        files.dependOn(
+                Optional.ofNullable(TableDdl.find(catalog, table)).stream().toList());
         Optional.ofNullable(statement.policy())
                 .flatMap(policy -> new PolicyBinder(
                                 catalog.forReads(),
@@ -91,7 +92,7 @@ final class PolicyDdl {
                 .ifPresent(reason -> {
                     throw new SqlFailure(SqlState.MALFORMED_QUERY, reason);
                 });
-        Stream.ofNullable(statement.policy())
+        Optional.ofNullable(statement.policy()).stream()
                 .flatMap(policy -> policy
                         .unknownRoles(enforcer.access()
                                 .isUser()

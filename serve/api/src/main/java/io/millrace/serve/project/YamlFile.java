@@ -82,7 +82,7 @@ record YamlFile(String file, String text) {
     static List<Node> items(@Nullable Node node) {
         return node instanceof SequenceNode list
                 ? list.getValue()
-                : Stream.ofNullable(node).toList();
+                : Stream.<Node>ofNullable(node).toList();
     }
 
     @Nullable

@@ -85,7 +85,7 @@ final class Limits {
         BigDecimal closed = number(schema, limit);
         return schema.path(exclusive).isBoolean()
                 ? schema.path(exclusive).booleanValue()
-                : open != null && (closed == null || open.compareTo(closed) * sign >= 0);
+                : open != null && (closed == null || Integer.signum(open.compareTo(closed)) * sign >= 0);
     }
 
     private static @Nullable BigDecimal number(JsonNode schema, String keyword) {
@@ -96,7 +96,7 @@ final class Limits {
         if (one == null || other == null) {
             return one == null ? other : one;
         }
-        return one.compareTo(other) * sign > 0 ? one : other;
+        return Integer.signum(one.compareTo(other)) * sign > 0 ? one : other;
     }
 
     private void compare(String keyword, JsonNode limit, JsonNode before, int sign) {
@@ -106,7 +106,7 @@ final class Limits {
     /** @param sign 1 where more is tighter */
     private void compare(String keyword, JsonNode limit, @Nullable BigDecimal before, int sign) {
         boolean isNoLimit = !limit.isNumber() || (keyword.startsWith("min") && sign > 0 && isZeroCount(keyword, limit));
-        if (isNoLimit || (before != null && limit.decimalValue().compareTo(before) * sign <= 0)) {
+        if (isNoLimit || (before != null && Integer.signum(limit.decimalValue().compareTo(before)) * sign <= 0)) {
             return;
         }
         add(keyword, before == null ? "_ADDED" : sign > 0 ? "_INCREASED" : "_DECREASED", before);

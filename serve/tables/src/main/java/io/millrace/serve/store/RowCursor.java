@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -168,7 +169,7 @@ public final class RowCursor {
 
     /** The names of the indexes that it uses; none for lookups by key and for a scan. */
     public List<String> indexNames() {
-        return Stream.ofNullable(paths)
+        return Optional.ofNullable(paths).stream()
                 .flatMap(List::stream)
                 .flatMap(path -> Stream.ofNullable(path.index()))
                 .map(Index::name)

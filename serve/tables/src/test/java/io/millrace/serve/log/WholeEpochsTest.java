@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -255,7 +256,7 @@ class WholeEpochsTest implements TableTopics {
                 new ArrayList<>(List.of(new ArrayDeque<>(), new ArrayDeque<>(), new ArrayDeque<>()));
         Map<Integer, Long> ends = new HashMap<>();
         Map<Integer, String> model = new HashMap<>();
-        Map<CompletableFuture<TableMoment>, Set<String>> expected = new HashMap<>();
+        IdentityHashMap<CompletableFuture<TableMoment>, Set<String>> expected = new IdentityHashMap<>();
         for (int epoch = 0; epoch < 12; epoch++) {
             int count = 1 + random.nextInt(4);
             Set<Integer> written = new TreeSet<>();

@@ -51,8 +51,10 @@ public sealed interface Statement {
         }
     }
 
-    /** @param names empty for a parameter without one */
-    /** @param body null unless it is one expression */
+    /**
+     * @param names empty for a parameter without one
+     * @param body null unless it is one expression
+     */
     record CreateFunction(
             Span at,
             String name,
