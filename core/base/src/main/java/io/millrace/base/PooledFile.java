@@ -44,7 +44,8 @@ public final class PooledFile {
         this.path = path;
     }
 
-    private static long limitOfProcess() {
+    /** How many files the process may have open. */
+    public static long limitOfProcess() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : 4096;

@@ -9,11 +9,12 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Action;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses produce requests before the disk is full, which Kafka does not survive. Thread-safe.
+ * Refuses produce requests before the disk is full or the process has no file descriptors left. Kafka survives neither. Thread-safe.
  *
  * <p>The authorizer is the only plug-in that Kafka asks before it appends. A denial would tell the client that it lacks a permission, so
  * this throws, and Kafka answers with the exception's code and message. Users' topics get an error that producers report at once. Feeds and
@@ -41,6 +42,7 @@ final class DiskGuard {
     private volatile DiskSpace space;
     private volatile long lookedNanos;
     private boolean isReported;
+    private volatile @Nullable String segmentProblem;
 
     DiskGuard(Path folder) {
         this.folder = folder;
@@ -59,10 +61,16 @@ final class DiskGuard {
     /** Throws if these actions of a produce request write to a topic for which there is no room. */
     void check(List<Action> actions) {
         DiskSpace now = space();
-        if (now.isLow()) {
+        String tooMany = segmentProblem;
+        if (now.isLow() || tooMany != null) {
             for (Action action : actions) {
                 if (action.resourcePattern().resourceType() == ResourceType.TOPIC) {
-                    check(action.resourcePattern().name(), now);
+                    String topic = action.resourcePattern().name();
+                    if (now.isLow()) {
+                        check(topic, now);
+                    } else {
+                        refuse(topic, tooMany, false);
+                    }
                 }
             }
         }
@@ -70,17 +78,36 @@ final class DiskGuard {
 
     /** @param space which is low */
     static void check(String topic, DiskSpace space) {
+        refuse(topic, space.problem(), space.isCritical());
+    }
+
+    private static void refuse(String topic, @Nullable String problem, boolean isCritical) {
         if (topic.startsWith(InternalTopics.CATALOG_PREFIX)) {
             return; // DROP has to work on a full disk
         } else if (RESULTS.stream().anyMatch(topic::startsWith) || topic.equals(InternalTopics.DEAD_LETTERS)) {
-            if (space.isCritical()) {
-                throw new KafkaStorageException(space.problem());
+            if (isCritical) {
+                throw new KafkaStorageException(problem);
             }
         } else if (topic.startsWith(InternalTopics.FEED_PREFIX)) {
-            throw new KafkaStorageException(space.problem());
+            throw new KafkaStorageException(problem);
         } else if (!NEVER_REFUSED.contains(topic) && !topic.startsWith(InternalTopics.CONNECT_PREFIX)) {
-            throw new PolicyViolationException(space.problem());
+            throw new PolicyViolationException(problem);
         }
+    }
+
+    /**
+     * Kafka keeps every segment open, also from its start on. They may take five eighths of the descriptors, which leaves the pipelines enough to
+     * finish their input.
+     */
+    void noteSegments(long segments, long descriptors) {
+        String problem = segments <= descriptors / 8 * 5
+                ? null
+                : "The log in " + folder + " has " + segments + " files, and the process may open only " + descriptors
+                        + ". Raise that limit (ulimit -Hn, or LimitNOFILE in systemd), set a retention, or delete a topic.";
+        if (problem != null && segmentProblem == null) {
+            LOG.warn("The broker refuses new events. {}", problem);
+        }
+        segmentProblem = problem;
     }
 
     private synchronized void look() {

@@ -170,6 +170,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         broker.startup();
         LogFlusher.start(broker, gate);
         SegmentRoller.start(broker, controller.controller());
+        SegmentRoller.count(broker, gate);
         LogCompactor started = new LogCompactor(broker, holds);
         compactor = started;
         started.start();

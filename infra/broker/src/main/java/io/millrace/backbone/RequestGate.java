@@ -1,6 +1,7 @@
 package io.millrace.backbone;
 
 import io.millrace.base.DiskSpace;
+import io.millrace.base.PooledFile;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogOverlay;
 import java.io.IOException;
@@ -71,6 +72,10 @@ final class RequestGate implements AutoCloseable {
 
     DiskSpace diskSpace() {
         return disk.space();
+    }
+
+    void noteSegments(long segments) {
+        disk.noteSegments(segments, PooledFile.limitOfProcess());
     }
 
     void pause(WritePause newPause) {

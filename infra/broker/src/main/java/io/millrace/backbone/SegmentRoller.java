@@ -39,6 +39,8 @@ final class SegmentRoller {
 
     private static final long SMALL_MILLIS = Duration.ofDays(1).toMillis();
 
+    private static final long COUNT_MILLIS = 5_000;
+
     private SegmentRoller() {}
 
     /** It ends with the broker's scheduler. */
@@ -50,6 +52,14 @@ final class SegmentRoller {
                         () -> broker.logManager().allLogs().forEach(log -> look(log, controller)),
                         intervalMillis,
                         intervalMillis);
+    }
+
+    /** Tells the gate how many segments there are, until the broker's scheduler ends. */
+    static void count(BrokerServer broker, RequestGate gate) {
+        Runnable count = () -> gate.noteSegments(broker.logManager().allLogs().stream()
+                .mapToLong(UnifiedLog::numberOfSegments)
+                .sum());
+        var unused = broker.kafkaScheduler().schedule("millrace-segment-count", count, 0, COUNT_MILLIS);
     }
 
     private static void look(UnifiedLog log, Controller controller) {

@@ -15,10 +15,15 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.server.authorizer.Action;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +91,28 @@ class DiskGuardTest {
         } catch (ExecutionException e) {
             return e.getCause();
         }
+    }
+
+    @Test
+    void eventsAreRefusedBeforeSegmentsTakeAllDescriptors() {
+        reserve(0);
+        DiskGuard guard = new DiskGuard(folder);
+
+        guard.noteSegments(2_561, 4_096);
+        assertThatThrownBy(() -> guard.check(writeTo("orders"))).hasMessageContaining("may open only 4096");
+        guard.check(writeTo(InternalTopics.SERVED_PREFIX + "totals"));
+
+        guard.noteSegments(2_560, 4_096);
+        guard.check(writeTo("orders"));
+    }
+
+    private static List<Action> writeTo(String topic) {
+        return List.of(new Action(
+                AclOperation.WRITE,
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                1,
+                true,
+                true));
     }
 
     @Test
