@@ -35,7 +35,8 @@ final class Kafkajs {
                   .then(() => producer.send({ topic: '%s', messages: [{ value: '%s' }] }))
                   .then(() => producer.disconnect());
                 """.formatted(bootstrapServers, topic, value);
-        return Long.parseLong(run(List.of("node", "-e", script)).strip());
+        return Long.parseLong(
+                run(List.of("node", "--no-warnings", "-e", script)).strip());
     }
 
     private static String run(List<String> command) throws IOException, InterruptedException {

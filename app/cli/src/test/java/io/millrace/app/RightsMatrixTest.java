@@ -331,6 +331,8 @@ class RightsMatrixTest {
                 return ended.isDone();
             });
             ended.get();
+        } finally {
+            asOperator("GRANT SELECT ON bonuses TO PUBLIC"); // other tests read it
         }
     }
 

@@ -40,7 +40,13 @@ final class PaymentService implements Companion {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE, "npm could not install kafkajs", "Its message is above.", null);
         }
-        Future<?> unused = start(run, "node", "service.js", run.stage().broker())
+        // KafkaJS sets a timer with a negative delay, of which Node.js would warn.
+        Future<?> unused = start(
+                        run,
+                        "node",
+                        "--disable-warning=TimeoutNegativeWarning",
+                        "service.js",
+                        run.stage().broker())
                 .onExit()
                 .thenAccept(ended -> {
                     if (ended.exitValue() != STOPPED_BY_CTRL_C) {
@@ -64,7 +70,7 @@ final class PaymentService implements Companion {
             throw new MillraceException(
                     ErrorCode.NOT_FOUND,
                     "The payment service needs " + command[0] + ", which cannot be started",
-                    "Install Node.js (Debian: apt install nodejs npm; macOS: brew install node).",
+                    "Install Node.js 26 or newer (https://nodejs.org; macOS: brew install node).",
                     e);
         }
     }
