@@ -875,7 +875,7 @@
               <include>src/*/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
-              <version>2.80.0</version>
+              <version>2.103.0</version>
             </palantirJavaFormat>
           </java>
         </configuration>

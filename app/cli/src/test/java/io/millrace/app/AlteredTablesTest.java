@@ -108,8 +108,9 @@ class AlteredTablesTest {
             up.awaitRows("total", "35");
             String text = Files.readString(file);
             Files.writeString(file, text + "ALTER TABLE accounts ADD CHECK (cents > 5);");
-            RunningFolder.until("the edit is refused", () -> (up.text("/api/pipelines") + up.text("/health"))
-                    .contains("accounts_cents_check"));
+            RunningFolder.until(
+                    "the edit is refused",
+                    () -> (up.text("/api/pipelines") + up.text("/health")).contains("accounts_cents_check"));
             Files.writeString(file, text);
         }
         try (RunningFolder up = new RunningFolder(folder, 1);

@@ -59,8 +59,9 @@ class ApplicationTypesTest {
         RunningFolder up = new RunningFolder(folder, pipelines);
         up.addReplica();
         try (PortScript port = up.port()) {
-            RunningFolder.until("it takes writes", () -> port.run("DELETE FROM orders; DELETE FROM customers")
-                    .equals("0 0"));
+            RunningFolder.until(
+                    "it takes writes",
+                    () -> port.run("DELETE FROM orders; DELETE FROM customers").equals("0 0"));
         }
         return up;
     }
@@ -136,8 +137,9 @@ class ApplicationTypesTest {
                                         List.of("new"),
                                         "words",
                                         "a b")));
-                RunningFolder.until("the sink has it", () -> postgres.execute("TABLE copies")
-                        .contains("done"));
+                RunningFolder.until(
+                        "the sink has it",
+                        () -> postgres.execute("TABLE copies").contains("done"));
                 assertThat(postgres.execute("TABLE copies"))
                         .isEqualTo(ID + "|done|[1]|1 day 02:00:00|x  |Ab|10.0.0.1|{new}|'a' 'b'");
             }

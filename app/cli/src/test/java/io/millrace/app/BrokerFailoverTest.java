@@ -87,10 +87,12 @@ class BrokerFailoverTest {
                 cluster.kill(1);
                 send(producer);
                 try {
-                    RunningFolder.until("both readers of orders are unhealthy", () -> up.get("/health")
-                            .path("pipelines")
-                            .findValuesAsText("name")
-                            .containsAll(List.of("shop", "shops")));
+                    RunningFolder.until(
+                            "both readers of orders are unhealthy",
+                            () -> up.get("/health")
+                                    .path("pipelines")
+                                    .findValuesAsText("name")
+                                    .containsAll(List.of("shop", "shops")));
                     assertNoNegativeLag(up);
                 } finally {
                     cluster.start(0, 1); // closing the producer waits for its events

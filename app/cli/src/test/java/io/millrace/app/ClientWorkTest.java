@@ -173,8 +173,9 @@ class ClientWorkTest {
             assertThat(run(olga, ddl)).as(ddl).isEmpty();
         }
         assertThat(project.resolve("doubled.sql")).content().contains("FROM payments");
-        Await.until("the rows are there", () -> run(ann, "SELECT name || amount FROM people, sums")
-                .equals("Eve42"));
+        Await.until(
+                "the rows are there",
+                () -> run(ann, "SELECT name || amount FROM people, sums").equals("Eve42"));
         for (String relation : List.of("people", "payments", "sums")) {
             assertThat(run(walt, "TABLE " + relation)).as(relation).startsWith("42501");
         }

@@ -112,10 +112,12 @@ class ClusterRebuildTest {
         int groups = project.sent() / 10 + 3;
         long expected =
                 IntStream.range(0, groups).filter(group -> group % 3 == version).count();
-        RunningFolder.until("the sink has only rows of version " + version, () -> postgres.execute(
-                        "SELECT count(*) FILTER (WHERE id < 0) || ' ' || count(*) FILTER (WHERE id >= 0 AND id % 3 <> "
-                                + version + ") || ' ' || count(*) FILTER (WHERE id >= 0 AND id < " + groups
-                                + ") FROM seen")
-                .equals("1 0 " + expected));
+        RunningFolder.until(
+                "the sink has only rows of version " + version,
+                () -> postgres.execute(
+                                "SELECT count(*) FILTER (WHERE id < 0) || ' ' || count(*) FILTER (WHERE id >= 0 AND id % 3 <> "
+                                        + version + ") || ' ' || count(*) FILTER (WHERE id >= 0 AND id < " + groups
+                                        + ") FROM seen")
+                        .equals("1 0 " + expected));
     }
 }

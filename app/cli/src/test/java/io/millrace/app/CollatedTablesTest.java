@@ -37,7 +37,8 @@ class CollatedTablesTest {
                     .isEqualTo("2997");
             for (String read : new String[] {"WHERE name = 'n7'", "ORDER BY name LIMIT 3", "WHERE name > 'Y'"}) {
                 RunningFolder.until(
-                        read + " uses the index", () -> db.run("EXPLAIN ANALYZE SELECT id FROM words " + read)
+                        read + " uses the index",
+                        () -> db.run("EXPLAIN ANALYZE SELECT id FROM words " + read)
                                 .contains("by_name"));
             }
 

@@ -29,8 +29,9 @@ class CreateIndexTest {
     }
 
     private static void awaitPath(PortScript db, String read, String path) throws Exception {
-        RunningFolder.until(read + " uses " + path, () -> db.run("EXPLAIN ANALYZE SELECT id FROM " + read)
-                .contains(path));
+        RunningFolder.until(
+                read + " uses " + path,
+                () -> db.run("EXPLAIN ANALYZE SELECT id FROM " + read).contains(path));
     }
 
     @Test

@@ -91,7 +91,8 @@ class DatabaseStreamTest {
 
             Files.delete(folder.resolve("orders.sql"));
             RunningFolder.until(
-                    "nothing is left", () -> postgres.execute(SLOTS + " UNION SELECT pubname FROM pg_publication")
+                    "nothing is left",
+                    () -> postgres.execute(SLOTS + " UNION SELECT pubname FROM pg_publication")
                             .isEmpty());
         }
     }
@@ -121,10 +122,11 @@ class DatabaseStreamTest {
         assertThat(CommandRun.of("verify", "--repair", "orders", "-C", folder.toString())
                         .out())
                 .contains("orders was repaired", "20 rows equal, 1 extra", "extra    {\"id\":1}");
-        RunningFolder.until("the view follows, and equals its query", () -> CommandRun.of(
-                        "verify", "ordered", "-C", folder.toString())
-                .out()
-                .equals("""
+        RunningFolder.until(
+                "the view follows, and equals its query",
+                () -> CommandRun.of("verify", "ordered", "-C", folder.toString())
+                        .out()
+                        .equals("""
                         ordered equals its query: 20 rows equal.
                           The query was planned afresh, and computed from scratch.
                         """));
@@ -198,8 +200,10 @@ class DatabaseStreamTest {
     }
 
     private void awaitIdleSlot() throws Exception {
-        RunningFolder.until("the slot is idle", () -> postgres.execute(SLOTS + " WHERE active UNION " + SESSIONS)
-                .isEmpty());
+        RunningFolder.until(
+                "the slot is idle",
+                () -> postgres.execute(SLOTS + " WHERE active UNION " + SESSIONS)
+                        .isEmpty());
     }
 
     /** The command sets the default broker of this JVM, which it shares with the server. */

@@ -116,8 +116,10 @@ class DeployTest {
                 }
                 for (String table : List.of("revenue_by_country", "trending_products", "suspicious_customers")) {
                     String topic = "millrace.served." + table;
-                    Await.until(table + " is the same", () -> TopicContents.latestByKey(brokers, topic)
-                            .equals(TopicContents.latestByKey(other.bootstrapServers(), topic)));
+                    Await.until(
+                            table + " is the same",
+                            () -> TopicContents.latestByKey(brokers, topic)
+                                    .equals(TopicContents.latestByKey(other.bootstrapServers(), topic)));
                 }
                 assertThat(orders(broker).describeDifference(orders(other))).isEqualTo("none");
                 assertThat(here.status().state().isHealthy()).isTrue();
@@ -232,8 +234,9 @@ class DeployTest {
             awaitRow(brokers, "levels", "\"level\":4001");
 
             run("send", "checkouts", "{\"cents\": 900, \"qty\": 0}", "{\"cents\": 7, \"qty\": 1}", "--broker", brokers);
-            Await.until("the job fails", () -> run("logs", "till", "-C", folder.toString())
-                    .contains("/ by zero"));
+            Await.until(
+                    "the job fails",
+                    () -> run("logs", "till", "-C", folder.toString()).contains("/ by zero"));
             CommandRun.file(folder, "till.sql", sql.replace("/ qty", "/ NULLIF(qty, 0)"));
             assertThat(CommandRun.of("deploy", file, "--broker", brokers).err())
                     .contains("prices would not equal its new query", "--yes")

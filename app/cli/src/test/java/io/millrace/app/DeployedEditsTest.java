@@ -53,8 +53,9 @@ class DeployedEditsTest {
             Files.writeString(
                     books,
                     "CREATE MATERIALIZED VIEW payers AS SELECT COUNT(*) AS n FROM debits;\n" + Files.readString(books));
-            RunningFolder.until("the status shows the edit", () -> up.text("/api/pipelines/turnover")
-                    .contains("its job runs the earlier version"));
+            RunningFolder.until(
+                    "the status shows the edit",
+                    () -> up.text("/api/pipelines/turnover").contains("its job runs the earlier version"));
             assertThat(up.command("plan"))
                     .contains("turnover: waits for 'millrace deploy'", "payers: waits")
                     .doesNotContain("credits");

@@ -99,8 +99,9 @@ class DeployedExamplesTest {
                     .allSatisfy((table, rows) -> assertThat(rows).as(table).isEqualTo(tables.get(table)));
             // Other tasks write the topics, possibly after the served tables.
             for (String topic : sample.sinks()) {
-                RunningFolder.until(topic + " has its native events", () -> events(up, topic)
-                        .equals(topics.get(topic)));
+                RunningFolder.until(
+                        topic + " has its native events",
+                        () -> events(up, topic).equals(topics.get(topic)));
             }
         });
         System.out.println(name + " gives its native " + tables.keySet());
@@ -162,9 +163,12 @@ class DeployedExamplesTest {
         assertThat(flink.ask("/jobs/" + record.path("jobId").asText()))
                 .as("the tasks of the native engine")
                 .contains("Source: epochs");
-        RunningFolder.until("all pipelines are on the cluster", () -> pipelines(up)
-                .allMatch(pipeline ->
-                        pipeline.path("note").asText().contains(flink.address().toString())));
+        RunningFolder.until(
+                "all pipelines are on the cluster",
+                () -> pipelines(up)
+                        .allMatch(pipeline -> pipeline.path("note")
+                                .asText()
+                                .contains(flink.address().toString())));
     }
 
     private static Stream<JsonNode> pipelines(RunningFolder up) throws Exception {
@@ -173,23 +177,27 @@ class DeployedExamplesTest {
 
     /** The sorted rows of all served tables, once these include all input. */
     private static Map<String, List<String>> tables(RunningFolder up) throws Exception {
-        RunningFolder.until("all pipelines have caught up", () -> pipelines(up).allMatch(pipeline -> {
-            String state = pipeline.path("state").asText();
-            assertThat(state).as("%s", pipeline.path("problem")).isNotIn("failed", "waiting");
-            return state.equals("finished")
-                    || (state.equals("running")
-                            && !pipeline.required("catchingUp").asBoolean());
-        }));
+        RunningFolder.until(
+                "all pipelines have caught up",
+                () -> pipelines(up).allMatch(pipeline -> {
+                    String state = pipeline.path("state").asText();
+                    assertThat(state).as("%s", pipeline.path("problem")).isNotIn("failed", "waiting");
+                    return state.equals("finished")
+                            || (state.equals("running")
+                                    && !pipeline.required("catchingUp").asBoolean());
+                }));
         Map<String, List<String>> tables = new TreeMap<>();
         try (Connection sql = DriverManager.getConnection("jdbc:" + up.place().sql() + "?sslmode=disable");
                 Statement statement = sql.createStatement()) {
             statement.execute("SET millrace.read_your_writes = on");
             for (JsonNode table : up.get("/api/tables").path("tables")) {
                 String name = table.path("name").asText();
-                RunningFolder.until(name + " shows its new rows", () -> !up.get("/api/tables/" + name + "?limit=1")
-                        .path("state")
-                        .asText()
-                        .equals("catching-up"));
+                RunningFolder.until(
+                        name + " shows its new rows",
+                        () -> !up.get("/api/tables/" + name + "?limit=1")
+                                .path("state")
+                                .asText()
+                                .equals("catching-up"));
                 tables.put(name, rows(statement, name));
             }
         }

@@ -69,12 +69,14 @@ class DeployedMigrationsTest {
                 awaitFollowed(up, "paid", "revenue", "doubled", "placed");
 
                 CommandRun.file(folder, "views.sql", VIEWS.replace("* 2", "* 3"));
-                RunningFolder.until("the edit waits", () -> up.text("/api/pipelines/doubled")
-                        .contains("'millrace deploy' applies"));
+                RunningFolder.until(
+                        "the edit waits",
+                        () -> up.text("/api/pipelines/doubled").contains("'millrace deploy' applies"));
                 assertThat(up.get("/health").path("status").asText()).isEqualTo("ok");
                 postgres.execute("ALTER TYPE stage ADD VALUE 'returned'");
-                RunningFolder.until("the migration waits with it", () -> up.text("/api/pipelines/paid")
-                        .contains("'millrace deploy' applies"));
+                RunningFolder.until(
+                        "the migration waits with it",
+                        () -> up.text("/api/pipelines/paid").contains("'millrace deploy' applies"));
                 assertThat(up.get("/health").path("status").asText()).isNotEqualTo("ok");
                 assertThat(up.text("/api/pipelines/paid")).contains("whose labels have since changed");
                 assertThat(up.text("/api/pipelines/revenue")).doesNotContain("whose labels");
@@ -119,8 +121,9 @@ class DeployedMigrationsTest {
             up.awaitRows("whole", "111");
             up.awaitRows("sold", "3");
             awaitFollowed(up, "sold", "whole");
-            RunningFolder.until("the next sample of the statuses lacks it", () -> !up.text("/api/pipelines")
-                    .contains("charged"));
+            RunningFolder.until(
+                    "the next sample of the statuses lacks it",
+                    () -> !up.text("/api/pipelines").contains("charged"));
             assertThat(flink.runningJobs()).hasSize(1);
         }
     }
@@ -128,8 +131,9 @@ class DeployedMigrationsTest {
     private void awaitFollowed(RunningFolder up, String... views) throws Exception {
         FollowingProjects.awaitFollowed(folder, up);
         for (String view : views) {
-            RunningFolder.until(view + " runs on the cluster", () -> up.text("/api/pipelines/" + view)
-                    .contains("Runs on the Flink cluster"));
+            RunningFolder.until(
+                    view + " runs on the cluster",
+                    () -> up.text("/api/pipelines/" + view).contains("Runs on the Flink cluster"));
         }
     }
 }

@@ -108,8 +108,9 @@ class DeployedVerifyTest {
                 sql.append(IN_DATABASE.formatted(table, postgres.jdbcUrl(), PostgresServer.USER));
             }
             CommandRun.file(folder, "export.sql", sql + EXPORT);
-            RunningFolder.until("the sinks have rows", () -> postgres.execute("SELECT count(*) FROM parity")
-                    .equals("7"));
+            RunningFolder.until(
+                    "the sinks have rows",
+                    () -> postgres.execute("SELECT count(*) FROM parity").equals("7"));
             project.deploy(List.of("export"), "--to", flink.place(), "--parallelism", "2");
 
             for (String sink : List.of("ledger", "parity", "parity", "parity")) {

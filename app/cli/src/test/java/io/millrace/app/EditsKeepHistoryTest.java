@@ -106,8 +106,9 @@ class EditsKeepHistoryTest {
             assertThat(rows(up, "totals")).containsExactlyInAnyOrder("north 2 30", "south 25 2 35");
             assertThat(rows(up, "hourly")).containsExactly("40");
             assertThat(rows(up, "best")).containsExactly("south 35");
-            RunningFolder.until("the reader has the column", () -> up.text("/api/tables/below")
-                    .contains("\"most\":25"));
+            RunningFolder.until(
+                    "the reader has the column",
+                    () -> up.text("/api/tables/below").contains("\"most\":25"));
             assertThat(rows(up, "below")).containsExactlyInAnyOrder("north 2 30", "south 25 2 35");
         }
     }
@@ -245,8 +246,9 @@ class EditsKeepHistoryTest {
 
     /** Does not wait for the table to be current, which it is not while its pipeline is stopped. */
     private static void awaitRows(RunningFolder up, String table, String... expected) throws Exception {
-        RunningFolder.until(table + " has " + List.of(expected), () -> values(up.get("/api/tables/" + table))
-                .equals(List.of(expected)));
+        RunningFolder.until(
+                table + " has " + List.of(expected),
+                () -> values(up.get("/api/tables/" + table)).equals(List.of(expected)));
     }
 
     private void awaitReceived(String... cents) throws Exception {

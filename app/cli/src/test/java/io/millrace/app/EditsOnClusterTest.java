@@ -128,8 +128,9 @@ class EditsOnClusterTest {
         RunningFolder.until(
                 "the server has applied its edits", () -> up.command("plan").contains("No changes"));
         for (String view : views.keySet()) {
-            RunningFolder.until(view + " is no longer held", () -> !up.text("/api/tables/" + view + "_far")
-                    .contains("is stale"));
+            RunningFolder.until(
+                    view + " is no longer held",
+                    () -> !up.text("/api/tables/" + view + "_far").contains("is stale"));
         }
         sendAndCompare(up);
     }
@@ -156,8 +157,9 @@ class EditsOnClusterTest {
                 assertThat(expected).as(view).isNotEqualTo("[]").doesNotContain("«");
                 assertThat(db.run("SELECT * FROM " + view + "_far")).as(view).isEqualTo(expected);
             }
-            RunningFolder.until("both logs have the same rows", () -> db.run("SELECT * FROM logged_far")
-                    .equals(db.run("SELECT * FROM logged_near")));
+            RunningFolder.until(
+                    "both logs have the same rows",
+                    () -> db.run("SELECT * FROM logged_far").equals(db.run("SELECT * FROM logged_near")));
         }
     }
 }

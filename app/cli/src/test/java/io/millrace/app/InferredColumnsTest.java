@@ -51,8 +51,9 @@ class InferredColumnsTest {
             up.post("/api/pipelines/daily/start", Map.of());
             up.post("/api/topics/sales", List.of(Map.of("sold_at", "2024-05-02 00:00:00", "added", true)));
 
-            RunningFolder.until("a read does not time out", () -> up.get("/api/tables/daily?wait=true")
-                    .has("rows"));
+            RunningFolder.until(
+                    "a read does not time out",
+                    () -> up.get("/api/tables/daily?wait=true").has("rows"));
             assertThat(up.get("/api/tables/daily?wait=true").path("rows").toString())
                     .isEqualTo("[{\"city\":\"Oslo\",\"items\":2}]");
             assertThat(CommandRun.of("schema", "--folder=" + folder, "sales").out())

@@ -56,8 +56,9 @@ class InitCommandTest {
             String order = "{\"id\": 1, \"country\": \"no\", \"amount\": 19.90, \"status\": \"paid\"}";
             CommandRun sent = CommandRun.of("send", "-C", folder.toString(), "orders", order);
             assertThat(sent.exitCode()).as(sent.err()).isZero();
-            RunningFolder.until("the order has passed both layers", () -> running.text("/api/tables/revenue")
-                    .contains("\"NO\""));
+            RunningFolder.until(
+                    "the order has passed both layers",
+                    () -> running.text("/api/tables/revenue").contains("\"NO\""));
         }
     }
 }

@@ -80,9 +80,10 @@ class InterruptedMoveTest {
             project.expireTransfers();
             CompletableFuture<CommandRun> back = CompletableFuture.supplyAsync(
                     () -> project.tryDeploy(FILES, "--to", "here"), task -> new Thread(task).start());
-            RunningFolder.until("the leader has stopped the job", () -> Files.readString(
-                            folder.resolve(".millrace/deployed/books.json"))
-                    .contains("savepoint-"));
+            RunningFolder.until(
+                    "the leader has stopped the job",
+                    () -> Files.readString(folder.resolve(".millrace/deployed/books.json"))
+                            .contains("savepoint-"));
             project.killServer();
             assertThat(back.get().err())
                     .contains("this command continues without it", "with the state that it had there");

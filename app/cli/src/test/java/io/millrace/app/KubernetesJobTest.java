@@ -182,11 +182,13 @@ class KubernetesJobTest {
     }
 
     private void awaitState(String expected) throws Exception {
-        RunningFolder.until("the job is " + expected, () -> project.server()
-                .get("/api/pipelines/debits")
-                .path("state")
-                .asText()
-                .equals(expected));
+        RunningFolder.until(
+                "the job is " + expected,
+                () -> project.server()
+                        .get("/api/pipelines/debits")
+                        .path("state")
+                        .asText()
+                        .equals(expected));
     }
 
     private CommandProcess askForState() throws Exception {

@@ -178,7 +178,8 @@ class LargeJobStateTest {
         awaitTotals(up);
         // The first ones may still have snapshots that the initial load has made due.
         assertThat(uploaded).filteredOn(fraction -> fraction < 0.01).hasSizeGreaterThan(MEASURED_CHECKPOINTS / 2);
-        RunningFolder.until("Flink's page counts rows", () -> flink.askJob("").findValues("read-records").stream()
-                .anyMatch(rows -> rows.asLong() == events));
+        RunningFolder.until(
+                "Flink's page counts rows",
+                () -> flink.askJob("").findValues("read-records").stream().anyMatch(rows -> rows.asLong() == events));
     }
 }

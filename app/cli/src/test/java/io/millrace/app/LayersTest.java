@@ -73,9 +73,11 @@ class LayersTest {
                 write(
                         "total.sql",
                         "CREATE TABLE total AS SELECT COALESCE(SUM(balance), 0) AS total, SUM(balance * balance) AS volume FROM balances");
-                RunningFolder.until("there is a total", () -> up.get("/api/tables/total")
-                        .findValuesAsText("total")
-                        .equals(List.of("0")));
+                RunningFolder.until(
+                        "there is a total",
+                        () -> up.get("/api/tables/total")
+                                .findValuesAsText("total")
+                                .equals(List.of("0")));
                 readBothSides(up);
             });
             assertReadsItsWrites(up);
@@ -88,11 +90,14 @@ class LayersTest {
                 assertThat(stale.path("warnings").toString()).contains("total is stale: pipeline debits has not run");
                 assertThat(stale.path("rows").get(0).path("total").asLong()).isZero();
                 String credits = up.text("/api/tables/credits");
-                RunningFolder.until("credits continue", () -> !up.text("/api/tables/credits")
-                        .equals(credits));
+                RunningFolder.until(
+                        "credits continue",
+                        () -> !up.text("/api/tables/credits").equals(credits));
                 assertThat(up.get("/api/tables/credits").has("warnings")).isFalse();
-                RunningFolder.until("balances say what they wait for", () -> up.text("/api/pipelines/balances")
-                        .contains("credits and debits to reach the same point"));
+                RunningFolder.until(
+                        "balances say what they wait for",
+                        () -> up.text("/api/pipelines/balances")
+                                .contains("credits and debits to reach the same point"));
                 up.post("/api/pipelines/debits/start", Map.of());
                 readBothSides(up);
             });
@@ -211,9 +216,11 @@ class LayersTest {
                 FROM TUMBLE(TABLE late, DESCRIPTOR(departed), INTERVAL '1' HOUR) GROUP BY window_start, window_end;
                 """);
         try (RunningFolder up = new RunningFolder(folder, 2)) {
-            RunningFolder.until("both windows have closed", () -> up.get("/api/tables/hourly?order=began")
-                    .findValuesAsText("n")
-                    .equals(List.of("2", "1")));
+            RunningFolder.until(
+                    "both windows have closed",
+                    () -> up.get("/api/tables/hourly?order=began")
+                            .findValuesAsText("n")
+                            .equals(List.of("2", "1")));
         }
     }
 

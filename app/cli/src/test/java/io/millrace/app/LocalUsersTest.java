@@ -49,8 +49,10 @@ class LocalUsersTest {
 
     private static void insert(RunningFolder up) throws Exception {
         try (PortScript port = up.port()) {
-            RunningFolder.until("the table takes a row", () -> port.run("INSERT INTO pay VALUES (1, '" + SECRET + "')")
-                    .equals("1"));
+            RunningFolder.until(
+                    "the table takes a row",
+                    () -> port.run("INSERT INTO pay VALUES (1, '" + SECRET + "')")
+                            .equals("1"));
         }
     }
 

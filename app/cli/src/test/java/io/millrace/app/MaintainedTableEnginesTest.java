@@ -127,8 +127,9 @@ class MaintainedTableEnginesTest {
         Map<String, String> rows = new HashMap<>();
         for (String line : read.out().lines().toList()) {
             JsonNode record = Json.mapper().readTree(line);
-            rows.compute(record.path("key").asText(), (key, old) -> record.path("value")
-                    .textValue());
+            rows.compute(
+                    record.path("key").asText(),
+                    (key, old) -> record.path("value").textValue());
         }
         return rows;
     }

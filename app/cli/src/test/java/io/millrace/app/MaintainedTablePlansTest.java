@@ -318,8 +318,9 @@ class MaintainedTablePlansTest {
                 .noneMatch(script -> script.configuration().containsKey(option));
         assertThat(List.of(normalized, plain, byFlink))
                 .allMatch(script -> script.warnings().isEmpty());
-        assertThat(copy.warnings()).singleElement().matches(warning -> warning.hint()
-                .contains(option));
+        assertThat(copy.warnings())
+                .singleElement()
+                .matches(warning -> warning.hint().contains(option));
         assertThat(RepeatedEvents.onFlink(normalized)).isPresent();
         assertThat(RepeatedEvents.onFlink(byFlink)).isEmpty();
     }

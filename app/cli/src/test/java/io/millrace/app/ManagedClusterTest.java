@@ -134,8 +134,10 @@ class ManagedClusterTest {
 
             Await.until(
                     "the table is open", () -> write(folder, "DELETE FROM hubs").equals("DELETE 0\n"));
-            Await.until("its id is forgotten", () -> admin.listTransactions().all().get().stream()
-                    .noneMatch(listed -> listed.transactionalId().equals("millrace-edits-hubs")));
+            Await.until(
+                    "its id is forgotten",
+                    () -> admin.listTransactions().all().get().stream()
+                            .noneMatch(listed -> listed.transactionalId().equals("millrace-edits-hubs")));
             assertThat(write(folder, "INSERT INTO hubs VALUES ('a')")).isEqualTo("INSERT 0 1\n");
         }
     }

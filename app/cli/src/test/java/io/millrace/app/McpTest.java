@@ -57,8 +57,9 @@ class McpTest {
                         Map.of("country", "Österreich", "amount", "12.50"),
                         Map.of("country", "NO", "amount", "much"),
                         Map.of("country", "NO", "amount", "more")));
-        RunningFolder.until("the editable table is served", () -> server.get("/api/tables/wages")
-                .has("rows"));
+        RunningFolder.until(
+                "the editable table is served",
+                () -> server.get("/api/tables/wages").has("rows"));
         try (Connection connection = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:"
                         + URI.create(server.place().sql()).getPort() + "/millrace");
                 Statement statement = connection.createStatement()) {
@@ -142,8 +143,9 @@ class McpTest {
     void anOperatorChecksAndPlansAnEditButChangesNothing() throws Exception {
         Path outside = Files.writeString(home.resolve("outside.csv"), "secret\n42\n");
         try (McpClient olga = McpClient.ofThread(loggedIn("olga"))) {
-            assertThat(olga.tools()).hasSize(8).allMatch(tool -> tool.at("/annotations/readOnlyHint")
-                    .asBoolean());
+            assertThat(olga.tools())
+                    .hasSize(8)
+                    .allMatch(tool -> tool.at("/annotations/readOnlyHint").asBoolean());
             for (String sql : List.of(
                     "DELETE FROM wages",
                     "DELETE FROM wages RETURNING name",

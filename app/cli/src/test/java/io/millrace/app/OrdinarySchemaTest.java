@@ -48,8 +48,9 @@ class OrdinarySchemaTest {
             up = new RunningFolder(folder, 0, "--allow-ddl");
             up.addReplica();
             try (PortScript ours = up.port()) {
-                RunningFolder.until("it takes writes", () -> ours.run("DELETE FROM slots WHERE id = 0")
-                        .equals("0"));
+                RunningFolder.until(
+                        "it takes writes",
+                        () -> ours.run("DELETE FROM slots WHERE id = 0").equals("0"));
             }
         }
     }

@@ -367,8 +367,9 @@ class PageViewsTest {
         picture("filters");
 
         select("var-country", "Norway");
-        RunningFolder.until("both panels are filtered", () -> texts("[data-color=red], .panel .grid td:first-child")
-                .equals("€1,200 Norway"));
+        RunningFolder.until(
+                "both panels are filtered",
+                () -> texts("[data-color=red], .panel .grid td:first-child").equals("€1,200 Norway"));
         assertThat(browser.evaluate("location.hash + ' ' + document.activeElement.name")
                         .asText())
                 .isEqualTo("#view=dashboards&dashboard=filtered&var-country=Norway var-country");
@@ -410,8 +411,9 @@ class PageViewsTest {
             open(
                     "view=sql&sql=SELECT+t::timestamptz+AS+t,n+FROM+(VALUES+(%272024-05-01+08:00:00%27,1),(%272024-05-01+20:00:00%27,2))+v(t,n)",
                     "2024-05-01 20:00:00");
-            RunningFolder.until("the chart is in UTC", () -> texts(".u-value, .zone :checked")
-                    .equals("2024-05-01 20:00:00 2 UTC"));
+            RunningFolder.until(
+                    "the chart is in UTC",
+                    () -> texts(".u-value, .zone :checked").equals("2024-05-01 20:00:00 2 UTC"));
             select("zone", "local");
             shows("2024-05-02 01:30:00");
             assertThat(texts(".zone :checked")).startsWith("Asia/");

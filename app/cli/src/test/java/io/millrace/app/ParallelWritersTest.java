@@ -74,9 +74,10 @@ class ParallelWritersTest {
                         folder,
                         "free.sql",
                         statements[1].replace("GROUP BY id", "GROUP BY id HAVING MOD(id + 2 * COUNT(*), 2) = 0"));
-                RunningFolder.until("the odd keys are deleted", () -> postgres.execute(
-                                "SELECT count(*) || ' ' || max(id % 2) FROM seen")
-                        .equals(KEYS / 2 + " 0"));
+                RunningFolder.until(
+                        "the odd keys are deleted",
+                        () -> postgres.execute("SELECT count(*) || ' ' || max(id % 2) FROM seen")
+                                .equals(KEYS / 2 + " 0"));
             }
         }
     }
@@ -93,8 +94,9 @@ class ParallelWritersTest {
         up.awaitRows(
                 "counts",
                 IntStream.range(0, KEYS).mapToObj(id -> id + " " + rounds).toArray(String[]::new));
-        RunningFolder.until("the database has round " + rounds, () -> postgres.execute(
-                        "SELECT count(*) FROM seen JOIN owned USING (id, n) WHERE n = " + rounds)
-                .equals(String.valueOf(KEYS)));
+        RunningFolder.until(
+                "the database has round " + rounds,
+                () -> postgres.execute("SELECT count(*) FROM seen JOIN owned USING (id, n) WHERE n = " + rounds)
+                        .equals(String.valueOf(KEYS)));
     }
 }

@@ -192,10 +192,12 @@ class PlanAndRewindTest {
     private void aRowThatLeavesABoundedInputIsDeleted() throws Exception {
         Files.writeString(shop.resolve("prices.csv"), "tea,3\n");
         command("restart", "prices");
-        RunningFolder.until("the row is deleted", () -> command("read", "prices", "--json")
-                .out()
-                .lines()
-                .anyMatch(event -> event.contains("cake") && event.contains("\"value\":null")));
+        RunningFolder.until(
+                "the row is deleted",
+                () -> command("read", "prices", "--json")
+                        .out()
+                        .lines()
+                        .anyMatch(event -> event.contains("cake") && event.contains("\"value\":null")));
     }
 
     private void theTablesSaySinceWhenTheyIncludeEvents() throws Exception {
@@ -235,12 +237,14 @@ class PlanAndRewindTest {
     }
 
     private void awaitRows(String table, String... expected) throws Exception {
-        RunningFolder.until(table + " has " + List.of(expected), () -> up.get("/api/tables/" + table)
-                .path("rows")
-                .valueStream()
-                .map(row -> row.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
-                .sorted()
-                .toList()
-                .equals(List.of(expected)));
+        RunningFolder.until(
+                table + " has " + List.of(expected),
+                () -> up.get("/api/tables/" + table)
+                        .path("rows")
+                        .valueStream()
+                        .map(row -> row.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
+                        .sorted()
+                        .toList()
+                        .equals(List.of(expected)));
     }
 }

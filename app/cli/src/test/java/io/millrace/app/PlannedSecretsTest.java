@@ -104,8 +104,11 @@ class PlannedSecretsTest {
                     INSERT INTO shown SELECT id FROM db.postgres.items UNION ALL SELECT id FROM copied""".formatted(url, user, password));
 
             assertThat(Json.mapper().writeValueAsString(script)).doesNotContain("s-hidden", server);
-            assertThat(script.sources()).hasSize(2).allSatisfy(table -> assertThat(table.options())
-                    .containsAllEntriesOf(Map.of("url", url + "/postgres", "username", user, "password", password)));
+            assertThat(script.sources())
+                    .hasSize(2)
+                    .allSatisfy(table -> assertThat(table.options())
+                            .containsAllEntriesOf(
+                                    Map.of("url", url + "/postgres", "username", user, "password", password)));
             assertThat(script.planJson()).contains(password, "\"print-identifier\" : \"zq_4\"");
         }
     }

@@ -53,9 +53,10 @@ class PrivilegesTest {
             assertThat(project.post(project.port, "bob", "/api/topics/placed", event))
                     .contains("positions");
         }
-        until("there is a dead letter", () -> project.getAsOperator(
-                        project.port, "/api/dead-letters/events?topic=placed")
-                .contains("4111"));
+        until(
+                "there is a dead letter",
+                () -> project.getAsOperator(project.port, "/api/dead-letters/events?topic=placed")
+                        .contains("4111"));
     }
 
     @AfterAll
@@ -137,8 +138,10 @@ class PrivilegesTest {
                     .get();
         }
 
-        until("bob writes it", () -> project.post(project.port, "bob", "/api/topics/loose", "{\"id\":7}")
-                .contains("positions"));
+        until(
+                "bob writes it",
+                () -> project.post(project.port, "bob", "/api/topics/loose", "{\"id\":7}")
+                        .contains("positions"));
         assertThat(project.consume("bob", "loose")).contains("7");
         assertThat(project.consume("ann", "loose")).isEqualTo(DENIED);
     }
@@ -175,8 +178,9 @@ class PrivilegesTest {
         assertThat(project.sql("ann", "TABLE hr.pay;; TABLE hr.later")).isEqualTo("42501 []");
 
         project.execute("ALTER TABLE hr.pay RENAME TO wages");
-        until("the grant has followed", () -> project.sql("bob", "TABLE hr.wages")
-                .equals("[1, 2]"));
+        until(
+                "the grant has followed",
+                () -> project.sql("bob", "TABLE hr.wages").equals("[1, 2]"));
         assertThat(project.read("access.sql"))
                 .contains("hr.wages", "A comment that stays.")
                 .doesNotContain("hr.pay");
@@ -187,14 +191,16 @@ class PrivilegesTest {
 
         project.execute("GRANT USAGE ON SCHEMA hr TO bob");
         project.execute("BEGIN; DROP TABLE hr.wages; CREATE TABLE hr.wages (id int PRIMARY KEY); COMMIT");
-        until("the new table has the defaults", () -> project.sql("ann", "TABLE hr.wages")
-                .equals("[]"));
+        until(
+                "the new table has the defaults",
+                () -> project.sql("ann", "TABLE hr.wages").equals("[]"));
         assertThat(project.sql("bob", "TABLE hr.wages")).isEqualTo("42501");
         project.execute("DROP SCHEMA hr CASCADE");
         assertThat(project.read("access.sql")).doesNotContain("hr");
-        until("the audit log has it", () -> project.getAsOperator(
-                        project.port, "/api/topics/millrace.audit/events?limit=1000")
-                .matches("(?s).*REVOKE USAGE ON SCHEMA hr FROM PUBLIC.*"));
+        until(
+                "the audit log has it",
+                () -> project.getAsOperator(project.port, "/api/topics/millrace.audit/events?limit=1000")
+                        .matches("(?s).*REVOKE USAGE ON SCHEMA hr FROM PUBLIC.*"));
     }
 
     @Test
@@ -290,8 +296,10 @@ class PrivilegesTest {
                 CREATE TABLE stock (id int PRIMARY KEY, cost int);; INSERT INTO stock VALUES (5, 99);;
                 CREATE VIEW items AS SELECT id FROM stock;; GRANT SELECT ON items TO bob""");
         CommandProcess replica = project.startReplica("replica");
-        until("bob reads the view", () -> project.post(at, "bob", "/api/sql", "{\"sql\": \"TABLE items\"}")
-                .contains("5"));
+        until(
+                "bob reads the view",
+                () -> project.post(at, "bob", "/api/sql", "{\"sql\": \"TABLE items\"}")
+                        .contains("5"));
         assertThat(project.get(at, "bob", "/api/tables/stock")).startsWith(DENIED);
         assertThat(project.get(at, "bob", "/api/topics/millrace.served.stock/events"))
                 .startsWith(DENIED);
@@ -307,8 +315,9 @@ class PrivilegesTest {
         assertThat(project.get(at, "bob", "/api/tables/totals")).startsWith(DENIED);
         assertThat(project.getAsOperator(at, "/health")).contains("tables refused", "stock");
         project.execute("GRANT SELECT, HISTORY ON stock TO ann");
-        until("it has the table", () -> project.getAsOperator(at, "/api/tables/stock")
-                .contains("99"));
+        until(
+                "it has the table",
+                () -> project.getAsOperator(at, "/api/tables/stock").contains("99"));
         project.execute("REVOKE SELECT ON stock FROM ann");
         until(
                 "it has left the table out",

@@ -201,8 +201,9 @@ class ProcessTest {
 
                 Kafkajs.send(broker.bootstrapServers(), "greetings", "{\"word\": \"hei\", \"origin\": \"Finnish\"}");
 
-                Await.until("the event is served", () -> get(url + "/api/tables/words")
-                        .contains("\"HEI\""));
+                Await.until(
+                        "the event is served",
+                        () -> get(url + "/api/tables/words").contains("\"HEI\""));
                 showsEventsWithinASecond(broker, url);
                 assertThat(get(url + "/metrics")).contains("millrace");
                 String registry = urlIn(process.err().replaceAll("(?s).*Schema registry: ", ""));

@@ -82,8 +82,9 @@ class ProtectedEditsTest {
     void protectionEndsOnlyWhenAStatementSaysSo() throws Exception {
         String fence = "CREATE POLICY fence ON docs AS RESTRICTIVE TO authenticated " + OWN;
         write("fence.sql", fence);
-        RunningFolder.until("the table is closed", () -> up.textFor(https, user, "/api/tables/docs")
-                .contains("not_allowed"));
+        RunningFolder.until(
+                "the table is closed",
+                () -> up.textFor(https, user, "/api/tables/docs").contains("not_allowed"));
         sql("CREATE POLICY signed_in ON docs USING (true)");
         for (List<String> slip : List.of(
                 List.of(fence.replace("authenticated", "authenticted"), "Role 'authenticted'"),
@@ -99,8 +100,9 @@ class ProtectedEditsTest {
         await(token, "docs", "mine");
 
         write("fence.sql", "DROP POLICY fence ON docs;");
-        RunningFolder.until("it has ended", () -> up.textFor(https, token, "/api/tables/docs")
-                .contains(FOREIGN));
+        RunningFolder.until(
+                "it has ended",
+                () -> up.textFor(https, token, "/api/tables/docs").contains(FOREIGN));
         sql("DROP POLICY signed_in ON docs");
         assertThat(read(user, "docs")).contains("not_allowed");
         sql("ALTER TABLE docs DISABLE ROW LEVEL SECURITY");

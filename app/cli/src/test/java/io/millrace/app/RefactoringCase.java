@@ -129,10 +129,12 @@ abstract class RefactoringCase {
     }
 
     void awaitRunning(String pipeline) throws Exception {
-        RunningFolder.until(named(pipeline + " runs"), () -> up.get(named("/api/pipelines/" + pipeline))
-                .path("state")
-                .asText()
-                .equals("running"));
+        RunningFolder.until(
+                named(pipeline + " runs"),
+                () -> up.get(named("/api/pipelines/" + pipeline))
+                        .path("state")
+                        .asText()
+                        .equals("running"));
     }
 
     void awaitProblem(String pipeline, String... parts) throws Exception {
@@ -145,18 +147,21 @@ abstract class RefactoringCase {
     }
 
     void awaitSaid(String text) throws Exception {
-        RunningFolder.until("the log says: " + named(text), () -> Files.readString(FolderClaim.journalToWrite(folder))
-                .contains(named(text)));
+        RunningFolder.until(
+                "the log says: " + named(text),
+                () -> Files.readString(FolderClaim.journalToWrite(folder)).contains(named(text)));
     }
 
     void awaitRows(String table, String... expected) throws Exception {
-        RunningFolder.until(named(table) + " has " + List.of(expected), () -> up.get(named("/api/tables/" + table))
-                .path("rows")
-                .valueStream()
-                .map(row -> row.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
-                .sorted()
-                .toList()
-                .equals(Stream.of(expected).sorted().toList()));
+        RunningFolder.until(
+                named(table) + " has " + List.of(expected),
+                () -> up.get(named("/api/tables/" + table))
+                        .path("rows")
+                        .valueStream()
+                        .map(row -> row.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
+                        .sorted()
+                        .toList()
+                        .equals(Stream.of(expected).sorted().toList()));
     }
 
     void awaitReceived(int... amounts) throws Exception {

@@ -30,8 +30,9 @@ class RefilledLayerTest {
                 CREATE MATERIALIZED VIEW summit AS SELECT SUM(n) AS n FROM middle;""".formatted(ROWS));
         try (RunningFolder up = new RunningFolder(folder, 3)) {
             RunningFolder.until("all rows are counted", () -> count(up, "summit") == ROWS);
-            RunningFolder.until("the source has ended", () -> up.text("/api/pipelines/bottom")
-                    .contains("finished"));
+            RunningFolder.until(
+                    "the source has ended",
+                    () -> up.text("/api/pipelines/bottom").contains("finished"));
 
             up.post("/api/pipelines/bottom/reset", Map.of());
             Set<Long> counts = new TreeSet<>();

@@ -117,8 +117,10 @@ class RestartTest {
     }
 
     private static void awaitFinished(RunningFolder up) throws Exception {
-        RunningFolder.until("all pipelines have ended", () -> List.of("finished", "failed")
-                .containsAll(up.get("/api/pipelines").findValuesAsText("state")));
+        RunningFolder.until(
+                "all pipelines have ended",
+                () -> List.of("finished", "failed")
+                        .containsAll(up.get("/api/pipelines").findValuesAsText("state")));
         assertThat(up.get("/api/pipelines").findValuesAsText("state"))
                 .as(up.text("/api/pipelines"))
                 .containsOnly("finished");

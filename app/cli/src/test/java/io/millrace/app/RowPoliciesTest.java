@@ -139,10 +139,12 @@ class RowPoliciesTest {
             }
             Publisher publisher = new Publisher(broker.bootstrapServers(), null, () -> null, () -> policies);
             try (publisher) {
-                RunningFolder.until("the entry has policies", () -> Json.parse(CompactedTopic.latest(
-                                        clients, TableCatalog.TOPIC, "old".getBytes(StandardCharsets.UTF_8))
-                                .orElseThrow())
-                        .has("policies"));
+                RunningFolder.until(
+                        "the entry has policies",
+                        () -> Json.parse(CompactedTopic.latest(
+                                                clients, TableCatalog.TOPIC, "old".getBytes(StandardCharsets.UTF_8))
+                                        .orElseThrow())
+                                .has("policies"));
                 assertThat(CompactedTopic.latest(clients, TableCatalog.TOPIC, "gone".getBytes(StandardCharsets.UTF_8))
                                 .orElseThrow())
                         .asString(StandardCharsets.UTF_8)
@@ -215,8 +217,9 @@ class RowPoliciesTest {
     }
 
     private static void checkDefinitions(RunningFolder up, PortScript db, String rows) throws Exception {
-        RunningFolder.until("replicas are told", () -> up.text("/api/topics/millrace.tables/events")
-                .contains("small"));
+        RunningFolder.until(
+                "replicas are told",
+                () -> up.text("/api/topics/millrace.tables/events").contains("small"));
         assertThat(db.run("CREATE POLICY p ON orders USING (id IN (SELECT id FROM orders))"))
                 .contains("infinite recursion");
         assertThat(db.run("CREATE POLICY p ON orders USING (id = 'a')")).contains("is not valid");

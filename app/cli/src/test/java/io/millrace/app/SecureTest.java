@@ -286,10 +286,12 @@ class SecureTest {
         answer(page + "/api/tables", "Bearer a-password-as-name.guessed");
         answer(page + "/api/tables", "Bearer operator.guessed");
 
-        Await.until("all is recorded", () -> readAudit("operator")
-                .out()
-                .lines()
-                .anyMatch(line -> line.matches(".*\"user\":\"operator\".*\"http\",\"action\":\"login\".*")));
+        Await.until(
+                "all is recorded",
+                () -> readAudit("operator")
+                        .out()
+                        .lines()
+                        .anyMatch(line -> line.matches(".*\"user\":\"operator\".*\"http\",\"action\":\"login\".*")));
         assertThat(readAudit("operator").out())
                 .contains("\"user\":\"writer\",\"address\":null,\"via\":\"kafka\",\"action\":\"login\"", "unknown user")
                 .doesNotContain("a-password-as-name", "guessed", "WriteTxnMarkers");
@@ -370,10 +372,11 @@ class SecureTest {
                     .isEqualTo(200);
             assertThat(Files.getPosixFilePermissions(project.resolve(".millrace/up.token")))
                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-            Await.until("a write is accepted", () -> CommandRun.of(
-                            "sql", "--project", project.toString(), "DELETE FROM hubs")
-                    .out()
-                    .contains("DELETE 0"));
+            Await.until(
+                    "a write is accepted",
+                    () -> CommandRun.of("sql", "--project", project.toString(), "DELETE FROM hubs")
+                            .out()
+                            .contains("DELETE 0"));
             CommandRun status = CommandRun.of("status", "--folder", project.toString());
             assertThat(status.exitCode()).as(status.err()).isZero();
         }

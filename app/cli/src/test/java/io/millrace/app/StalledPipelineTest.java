@@ -113,15 +113,18 @@ class StalledPipelineTest {
         try (RunningFolder up = new RunningFolder(folder, 1, "--engine=flink")) {
             up.post("/api/topics/scans", List.of(Map.of("id", 1)));
             Files.writeString(file, sql + " WHERE id > 0");
-            RunningFolder.until("the edit waits", () -> up.text("/api/pipelines/scans")
-                    .contains("hook would get earlier rows a second time"));
-            RunningFolder.until("the stall is shown", () -> up.text("/metrics")
-                    .contains("millrace_pipeline_stalled{pipeline=\"scans\"} 1"));
+            RunningFolder.until(
+                    "the edit waits",
+                    () -> up.text("/api/pipelines/scans").contains("hook would get earlier rows a second time"));
+            RunningFolder.until(
+                    "the stall is shown",
+                    () -> up.text("/metrics").contains("millrace_pipeline_stalled{pipeline=\"scans\"} 1"));
             assertThat(up.text("/api/pipelines/scans")).contains("its sinks to acknowledge rows");
 
             answer.set(200);
-            RunningFolder.until("the stall is over", () -> up.text("/metrics")
-                    .contains("millrace_pipeline_stalled{pipeline=\"scans\"} 0"));
+            RunningFolder.until(
+                    "the stall is over",
+                    () -> up.text("/metrics").contains("millrace_pipeline_stalled{pipeline=\"scans\"} 0"));
             up.post("/api/pipelines/scans/restart", Map.of());
             assertThat(folder.resolve(".millrace/up.log"))
                     .content()

@@ -174,12 +174,14 @@ class UnreadEventsTest {
     }
 
     private void awaitRows(String table, String... expected) throws Exception {
-        RunningFolder.until(table + " has " + List.of(expected), () -> up.get("/api/tables/" + table)
-                .path("rows")
-                .valueStream()
-                .map(row -> row.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
-                .sorted()
-                .toList()
-                .equals(List.of(expected)));
+        RunningFolder.until(
+                table + " has " + List.of(expected),
+                () -> up.get("/api/tables/" + table)
+                        .path("rows")
+                        .valueStream()
+                        .map(row -> row.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
+                        .sorted()
+                        .toList()
+                        .equals(List.of(expected)));
     }
 }

@@ -205,8 +205,9 @@ class UpgradeTest {
                         "all_units cannot be verified: it is computed from expired_units");
 
         command("rollback", "kept_units");
-        RunningFolder.until("the old plan is reported again", () -> up.text("/api/tables/kept_units")
-                .contains("may have wrong rows"));
+        RunningFolder.until(
+                "the old plan is reported again",
+                () -> up.text("/api/tables/kept_units").contains("may have wrong rows"));
         command("reset", "kept_units");
         command("apply", "expired_units", "--rebuild");
 
@@ -229,10 +230,11 @@ class UpgradeTest {
 
     private void assertFoldersAreMigrated() {
         Path root = folder.resolve(".millrace/broker/pipelines");
-        assertThat(new PipelineStates(root, "").pipelines()).isNotEmpty().allSatisfy(pipeline -> assertThat(
-                        root.resolve(pipeline))
-                .isDirectoryContaining("glob:**/manifest.json")
-                .isDirectoryNotContaining("glob:**/{current,lineages}"));
+        assertThat(new PipelineStates(root, "").pipelines())
+                .isNotEmpty()
+                .allSatisfy(pipeline -> assertThat(root.resolve(pipeline))
+                        .isDirectoryContaining("glob:**/manifest.json")
+                        .isDirectoryNotContaining("glob:**/{current,lineages}"));
     }
 
     private void resumes(RunningFolder up) throws Exception {
@@ -377,8 +379,9 @@ class UpgradeTest {
             Path sql = folder.resolve("totals.sql");
             Files.writeString(
                     sql, Files.readString(sql).replace("AS total FROM", "AS total, 2 * SUM(amount) AS twice FROM"));
-            RunningFolder.until("the column is filled from the state", () -> up.text("/api/tables/totals")
-                    .contains("{\"country\":\"Finland\",\"total\":5,\"twice\":10}"));
+            RunningFolder.until(
+                    "the column is filled from the state",
+                    () -> up.text("/api/tables/totals").contains("{\"country\":\"Finland\",\"total\":5,\"twice\":10}"));
             up.post("/api/topics/sales", Map.of("country", "Norway", "amount", 1, "sold_at", "2024-05-04 09:00:00"));
             RunningFolder.until("the next window has closed", () -> newWindows().size() > 1);
             assertThat(newWindows())

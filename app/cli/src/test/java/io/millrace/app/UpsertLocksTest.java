@@ -116,8 +116,9 @@ class UpsertLocksTest {
 
     /** Asks in the second session, since PostgreSQL reads that view only once in a transaction. */
     private static void awaitWaiter(PortScript db) throws Exception {
-        RunningFolder.until("a session waits for a lock", () -> db.run(
-                        "B:SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'")
-                .equals("[1]"));
+        RunningFolder.until(
+                "a session waits for a lock",
+                () -> db.run("B:SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'")
+                        .equals("[1]"));
     }
 }

@@ -174,9 +174,11 @@ class VerifyTest {
         CommandRun repaired = verify("orders", "--repair", "--rate=0");
         assertThat(repaired.out()).contains("orders was repaired");
         assertThat(repaired.exitCode()).isZero();
-        RunningFolder.until("the sink follows", () -> postgres.execute(
-                        "SELECT count(*) FROM copies c FULL JOIN orders o USING (id, price) WHERE c.id IS NULL OR o.id IS NULL")
-                .equals("0"));
+        RunningFolder.until(
+                "the sink follows",
+                () -> postgres.execute(
+                                "SELECT count(*) FROM copies c FULL JOIN orders o USING (id, price) WHERE c.id IS NULL OR o.id IS NULL")
+                        .equals("0"));
         assertThat(health()).doesNotContain("tables differ");
     }
 

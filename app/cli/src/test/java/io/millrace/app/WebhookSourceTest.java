@@ -122,8 +122,10 @@ class WebhookSourceTest {
                 """.formatted(Base64.getEncoder().encodeToString(svixKey.getBytes(StandardCharsets.UTF_8)));
         Files.writeString(folder.resolve("hooks.sql"), tables);
         try (RunningFolder up = new RunningFolder(folder, 0)) {
-            RunningFolder.until("the route is open", () -> github(up, "1", "payload=%7B%22action%22%3A+%22a+form%22%7D")
-                    .startsWith("200"));
+            RunningFolder.until(
+                    "the route is open",
+                    () -> github(up, "1", "payload=%7B%22action%22%3A+%22a+form%22%7D")
+                            .startsWith("200"));
             assertThat(github(up, "2", "{\"action\": \"large\", \"body\": \"" + "x".repeat(3 << 20) + "\"}"))
                     .startsWith("200");
             String body = "{\"action\": \"svix\"}";
@@ -177,18 +179,20 @@ class WebhookSourceTest {
     private void checkOtherTables(RunningFolder up) throws Exception {
         String body = "{\"repo\":\"é\"}";
         String signature = "sha256=" + HexFormat.of().formatHex(Signatures.hmac("octo", body));
-        RunningFolder.until("the route is open", () -> post(
-                        up,
-                        "github",
-                        body,
-                        "X-Hub-Signature-256",
-                        signature,
-                        "X-GitHub-Delivery",
-                        "d1",
-                        "X-GitHub-Event",
-                        "push")
-                .get()
-                .startsWith("200"));
+        RunningFolder.until(
+                "the route is open",
+                () -> post(
+                                up,
+                                "github",
+                                body,
+                                "X-Hub-Signature-256",
+                                signature,
+                                "X-GitHub-Delivery",
+                                "d1",
+                                "X-GitHub-Event",
+                                "push")
+                        .get()
+                        .startsWith("200"));
         assertThat(post(up, "github", body, "X-Hub-Signature-256", signature).get())
                 .startsWith("400")
                 .contains("X-GitHub-Delivery");

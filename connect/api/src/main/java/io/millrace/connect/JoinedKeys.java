@@ -30,8 +30,10 @@ public record JoinedKeys(List<String> separators, boolean escapes) {
         for (int i = 0; i < parts.size(); i++) {
             text.append(i == 0 ? "" : separators.get(i - 1));
             if (escapes) {
-                parts.get(i).codePoints().forEach(each -> text.append(each == '\\' || isOfSeparator(each) ? "\\" : "")
-                        .appendCodePoint(each));
+                parts.get(i)
+                        .codePoints()
+                        .forEach(each -> text.append(each == '\\' || isOfSeparator(each) ? "\\" : "")
+                                .appendCodePoint(each));
             } else {
                 text.append(parts.get(i));
             }

@@ -38,14 +38,13 @@ final class LegacyConditions {
 
     private static String operand(JsonNode stored) {
         JsonNode first = stored.path("parts").path(0);
-        String value =
-                switch (stored.path("kind").asText()) {
-                    case "COLUMN" -> quoted("\"", first);
-                    case "CONSTANT" -> quoted("'", first) + "::text";
-                    case "USER" -> "current_user";
-                    case "CLAIM" -> "(" + claim(stored) + " #>> '{}')";
-                    default -> throw new IllegalArgumentException("unknown operand " + stored);
-                };
+        String value = switch (stored.path("kind").asText()) {
+            case "COLUMN" -> quoted("\"", first);
+            case "CONSTANT" -> quoted("'", first) + "::text";
+            case "USER" -> "current_user";
+            case "CLAIM" -> "(" + claim(stored) + " #>> '{}')";
+            default -> throw new IllegalArgumentException("unknown operand " + stored);
+        };
         return value + join(stored.path("casts"), "", LegacyConditions::cast);
     }
 

@@ -53,8 +53,11 @@ class ChangedReplayTest {
 
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThatThrownBy(this::readToTheEnd)
-                    .isInstanceOfSatisfying(UnusableStateException.class, e -> assertThat(e.hint())
-                            .contains(folder.resolve("accept-changed-input").toString()))
+                    .isInstanceOfSatisfying(
+                            UnusableStateException.class,
+                            e -> assertThat(e.hint())
+                                    .contains(folder.resolve("accept-changed-input")
+                                            .toString()))
                     .hasMessageContaining("offsets 0 to 0 of words-0 have lost 1 of 1 events");
         }
         Path acceptance = Files.createFile(folder.resolve("accept-changed-input"));

@@ -47,8 +47,9 @@ class NativePipelineTest {
             assertThat(pipeline.state()).isEqualTo(NativePipeline.State.FINISHED);
             assertThat(pipeline.counters().rowsIn()).isEqualTo(3_000);
         }
-        assertThat(Changelog.upsertTable(sink.rows(), 0)).hasSize(10).allMatch(row -> row.value(1)
-                .equals(300L));
+        assertThat(Changelog.upsertTable(sink.rows(), 0))
+                .hasSize(10)
+                .allMatch(row -> row.value(1).equals(300L));
         assertThat(sink.isFinished()).isTrue();
         assertThat(sink.isClosed()).isTrue();
         assertThat(source.isClosed()).isTrue();

@@ -33,9 +33,10 @@ final class ParsedDefinitions implements ReadDefinitions {
                                 .filter(TypeStatements::covers)
                                 .toList())
                         .toList());
-        texts.views().forEach((name, text) -> statement(text)
-                .filter(view -> view.kind() == StatementKind.CREATE_VIEW)
-                .ifPresent(view -> views.put(name, view)));
+        texts.views()
+                .forEach((name, text) -> statement(text)
+                        .filter(view -> view.kind() == StatementKind.CREATE_VIEW)
+                        .ifPresent(view -> views.put(name, view)));
         texts.functions().forEach((name, text) -> functions.put(name, PostgresFunctions.of(statements(text))));
         functions.values().removeIf(List::isEmpty);
         functionNames.addAll(texts.functions().keySet());

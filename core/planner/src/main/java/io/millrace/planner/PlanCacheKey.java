@@ -73,8 +73,9 @@ final class PlanCacheKey {
     /** Those that no file names may change as they like, such as the port that a registry has found free. */
     private static Map<String, String> namedVariables(Script script) {
         Map<String, String> named = new TreeMap<>(script.variables());
-        named.keySet().removeIf(name -> script.files().stream()
-                .noneMatch(file -> file.text().contains("${" + name)));
+        named.keySet()
+                .removeIf(name ->
+                        script.files().stream().noneMatch(file -> file.text().contains("${" + name)));
         return named;
     }
 

@@ -21,8 +21,9 @@ record PostgresFunctions(Map<String, List<SqlFunction>> byName) {
     }
 
     boolean has(Statement.CreateFunction definition) {
-        return named(definition.name()).stream().anyMatch(other -> other.signature()
-                .equals(SqlFunction.of(definition).signature()));
+        return named(definition.name()).stream()
+                .anyMatch(other ->
+                        other.signature().equals(SqlFunction.of(definition).signature()));
     }
 
     /** It replaces one with the same parameters. */
@@ -32,8 +33,9 @@ record PostgresFunctions(Map<String, List<SqlFunction>> byName) {
         all.put(
                 definition.name().toLowerCase(Locale.ROOT),
                 append(
-                        matching(named(definition.name()), other -> !other.signature()
-                                .equals(added.signature())),
+                        matching(
+                                named(definition.name()),
+                                other -> !other.signature().equals(added.signature())),
                         added));
         return new PostgresFunctions(all);
     }

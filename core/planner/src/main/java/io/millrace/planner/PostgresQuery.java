@@ -108,11 +108,14 @@ final class PostgresQuery {
     }
 
     BoundQuery bind(FlinkCatalog.Resolved names, PlanBuilder plan) {
-        return PostgresStatements.placed(statement, () -> new Binder(
-                        new FlinkCatalog(session, names, plan),
-                        span -> cause -> SqlError.of(
-                                statement.source(), span.error(String.valueOf(cause.getMessage()), cause.hint())))
-                .bind(syntax));
+        return PostgresStatements.placed(
+                statement,
+                () -> new Binder(
+                                new FlinkCatalog(session, names, plan),
+                                span -> cause -> SqlError.of(
+                                        statement.source(),
+                                        span.error(String.valueOf(cause.getMessage()), cause.hint())))
+                        .bind(syntax));
     }
 
     BoundQuery bind(PlanBuilder plan) {
@@ -163,13 +166,12 @@ final class PostgresQuery {
                             table.getResolvedSchema().getColumnNames().indexOf(column)
                         })
                         .toArray(int[][]::new);
-        InsertConflictStrategy onConflict =
-                switch (((Statement.Insert) syntax).onConflict()) {
-                    case "deduplicate" -> InsertConflictStrategy.deduplicate();
-                    case "nothing" -> InsertConflictStrategy.nothing();
-                    case "error" -> InsertConflictStrategy.error();
-                    default -> null;
-                };
+        InsertConflictStrategy onConflict = switch (((Statement.Insert) syntax).onConflict()) {
+            case "deduplicate" -> InsertConflictStrategy.deduplicate();
+            case "nothing" -> InsertConflictStrategy.nothing();
+            case "error" -> InsertConflictStrategy.error();
+            default -> null;
+        };
         return new SinkModifyOperation(
                 table, rows(), Map.of(), targets, false, Map.of(), ModifyType.INSERT, onConflict);
     }

@@ -85,8 +85,9 @@ public final class ProjectDefinitions implements ReadDefinitions {
     private synchronized List<Statement.CreateFunction> overloads(Definition function) {
         return overloads.computeIfAbsent(
                 function.place().name(),
-                name -> function.statements().stream().allMatch(each -> FunctionBodies.parse(each)
-                                        .isPresent())
+                name -> function.statements().stream()
+                                        .allMatch(each ->
+                                                FunctionBodies.parse(each).isPresent())
                                 && definitions.isUnambiguous(name)
                         ? PostgresFunctions.of(function.statements())
                         : List.of());
@@ -237,8 +238,9 @@ public final class ProjectDefinitions implements ReadDefinitions {
                     && (InlineFunctions.isDefinition(create)
                             // Only the engine reads tables with other rights than the reader's.
                             ? !overloads(definition).isEmpty()
-                                    && overloads(definition).stream().noneMatch(function -> function.query()
-                                            .isDefiner())
+                                    && overloads(definition).stream()
+                                            .noneMatch(
+                                                    function -> function.query().isDefiner())
                             : (definition.statements().size() == 1
                                     && create.kind() == StatementKind.CREATE_VIEW
                                     && !configured.contains(create.file())))

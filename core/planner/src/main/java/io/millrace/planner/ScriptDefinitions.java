@@ -149,12 +149,11 @@ final class ScriptDefinitions {
             return;
         }
         SqlStatement create = definition.create();
-        String what =
-                switch (name.kind()) {
-                    case RELATION -> create.kind() == StatementKind.CREATE_VIEW ? "VIEW" : "TABLE";
-                    case FUNCTION -> create.hasLeading("SYSTEM") ? "SYSTEM FUNCTION" : "FUNCTION";
-                    case MODEL, TYPE -> name.kind().name();
-                };
+        String what = switch (name.kind()) {
+            case RELATION -> create.kind() == StatementKind.CREATE_VIEW ? "VIEW" : "TABLE";
+            case FUNCTION -> create.hasLeading("SYSTEM") ? "SYSTEM FUNCTION" : "FUNCTION";
+            case MODEL, TYPE -> name.kind().name();
+        };
         // Temporary tables and models are created as ordinary ones, see PlanningEnvironment.
         boolean isTemporary = create.hasLeading("TEMPORARY") && (what.equals("VIEW") || what.endsWith("FUNCTION"));
         environment

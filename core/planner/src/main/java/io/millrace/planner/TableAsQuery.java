@@ -268,9 +268,11 @@ final class TableAsQuery {
         if (identity.kind() == RowIdentity.Kind.SINGLE_ROW) {
             addHidden(UniqueKeys.SINGLE_ROW, DataTypes.INT(), columns, key, statement);
             rows = query.getQueryOperation() instanceof BoundOperation bound
-                    ? flink.createTable(
-                            bound.plus(UniqueKeys.SINGLE_ROW, new IntType(false), (input, zero) -> input.node()
-                                    .extend(List.of(new Assignment(zero, new Literal(0, zero.type()))))))
+                    ? flink.createTable(bound.plus(
+                            UniqueKeys.SINGLE_ROW,
+                            new IntType(false),
+                            (input, zero) ->
+                                    input.node().extend(List.of(new Assignment(zero, new Literal(0, zero.type()))))))
                     : query.addColumns(Expressions.lit(0).as(UniqueKeys.SINGLE_ROW));
         } else if (identity.kind() == RowIdentity.Kind.ORDINALS) {
             addHidden(RowOrdinalsFunction.COLUMN, DataTypes.BIGINT(), columns, key, statement);

@@ -57,8 +57,10 @@ public final class PlanBuilder {
 
     /** @param isMaintained the tables that must equal their query as time passes */
     public LogicalPlan build(List<ModifyOperation> inserts, Predicate<ObjectIdentifier> isMaintained) {
-        LogicalPlan plan = new LogicalPlan(map(inserts, insert -> PlainTables.write(this, insert, isMaintained)
-                .orElseGet(() -> importer().insert(insert, isMaintained))));
+        LogicalPlan plan = new LogicalPlan(map(
+                inserts,
+                insert -> PlainTables.write(this, insert, isMaintained)
+                        .orElseGet(() -> importer().insert(insert, isMaintained))));
         tables.requireScans(plan);
         return plan;
     }

@@ -92,10 +92,12 @@ public final class Tables {
 
     /** An event can spell a value in many ways, and the engine compares its text. */
     private Relation canonical(ScanNode.Source source, Relation rows, List<String> names) {
-        List<Assignment> values = zip(rows.columns(), names, (column, name) -> EventValues.canonical(
-                        source.definition(), name, column.reference())
-                .map(value -> context.assign(column.name(), value))
-                .orElse(new Assignment(column, column.reference())));
+        List<Assignment> values = zip(
+                rows.columns(),
+                names,
+                (column, name) -> EventValues.canonical(source.definition(), name, column.reference())
+                        .map(value -> context.assign(column.name(), value))
+                        .orElse(new Assignment(column, column.reference())));
         return values.stream().allMatch(Assignment::isIdentity)
                 ? rows
                 : new Relation(new ProjectNode(rows.node(), values));

@@ -73,13 +73,12 @@ class TestPartsTest {
     @Test
     void mavenFindsEveryClassWithTests() throws IOException {
         for (MavenModule module : MavenModule.ALL) {
-            String names =
-                    switch (module.folder()) {
-                        case "dev/distribution" -> "\\w+(Test|IT)";
-                        case "app/bench" -> "\\w+Test|Microbenchmarks"; // which only starts JMH, on request
-                        case "dev/conformance" -> "\\w+Test|TpchBenchmark"; // a measurement, on request
-                        default -> "\\w+Test";
-                    };
+            String names = switch (module.folder()) {
+                case "dev/distribution" -> "\\w+(Test|IT)";
+                case "app/bench" -> "\\w+Test|Microbenchmarks"; // which only starts JMH, on request
+                case "dev/conformance" -> "\\w+Test|TpchBenchmark"; // a measurement, on request
+                default -> "\\w+Test";
+            };
             for (Source source : sources(module)) {
                 if (source.has("^ +" + TEST_METHOD) && !source.has("^(public )?(abstract class|interface) ")) {
                     assertThat(source.name())

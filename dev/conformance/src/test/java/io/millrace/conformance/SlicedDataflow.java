@@ -117,9 +117,13 @@ final class SlicedDataflow implements AutoCloseable {
     /** Of those that have none, and of half of the others. */
     private void snapshotShards() {
         Map<List<Integer>, List<GraphSlice.Part>> byShard = new LinkedHashMap<>();
-        parts(true).forEach(part -> byShard.computeIfAbsent(
-                        List.of(part.name().level(graph), laneOf(part.name().instance())), first -> new ArrayList<>())
-                .add(part));
+        parts(true)
+                .forEach(part -> byShard.computeIfAbsent(
+                                List.of(
+                                        part.name().level(graph),
+                                        laneOf(part.name().instance())),
+                                first -> new ArrayList<>())
+                        .add(part));
         byShard.forEach((key, parts) -> {
             if (!shards.containsKey(key) || random.nextBoolean()) {
                 Shard old = shards.put(
@@ -183,8 +187,12 @@ final class SlicedDataflow implements AutoCloseable {
         int deadLetters = 0;
         for (Placed each : slices) {
             each.slice().followExchanges(watermarks);
-            written.addAll(each.slice().run(epoch, clockMillis, (level, lane, size, message) -> sliceAt(level, lane)
-                    .receive(lane, ByteBuffer.wrap(copy(message)))));
+            written.addAll(each.slice()
+                    .run(
+                            epoch,
+                            clockMillis,
+                            (level, lane, size, message) ->
+                                    sliceAt(level, lane).receive(lane, ByteBuffer.wrap(copy(message)))));
             deadLetters += each.slice().takeDeadLetters().size();
         }
         position = position.after(epoch - position.epoch(), clockMillis);
@@ -196,8 +204,9 @@ final class SlicedDataflow implements AutoCloseable {
         for (GraphSlice.SinkRows each : written) {
             RowSink sink = (RowSink)
                     ((GraphNode.SinkNode) graph.nodes().get(each.sink().index())).sink();
-            each.batches().forEach(batch -> rows.computeIfAbsent(each.sink().index(), first -> new ArrayList<>())
-                    .addAll(sink.convert(batch)));
+            each.batches()
+                    .forEach(batch -> rows.computeIfAbsent(each.sink().index(), first -> new ArrayList<>())
+                            .addAll(sink.convert(batch)));
         }
         return new Result(rows, deadLetters);
     }

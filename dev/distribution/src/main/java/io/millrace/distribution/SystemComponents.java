@@ -38,10 +38,11 @@ final class SystemComponents {
                 .or(() -> find("^JAVA_VERSION=\"(.+)\"", release))
                 .ifPresent(
                         version -> json.put("version", version).put("purl", "pkg:generic/openjdk@" + encode(version)));
-        find("^SOURCE_REPO=\"(.+)\"", release).ifPresent(url -> json.putArray("externalReferences")
-                .addObject()
-                .put("type", "vcs")
-                .put("url", url));
+        find("^SOURCE_REPO=\"(.+)\"", release)
+                .ifPresent(url -> json.putArray("externalReferences")
+                        .addObject()
+                        .put("type", "vcs")
+                        .put("url", url));
         Component.setLicense(json, "GPL-2.0-only WITH Classpath-exception-2.0");
         return new Component(
                 json, List.of(), Map.of("Notices", "The license and the notices of each module are in runtime/legal."));

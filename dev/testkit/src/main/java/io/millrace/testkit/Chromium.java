@@ -187,8 +187,10 @@ public final class Chromium implements AutoCloseable {
             }
             helpers.forEach(ProcessHandle::destroyForcibly);
             // A process that has ended has no command, even before it is reaped.
-            Await.until("Chromium's processes end", () -> helpers.stream()
-                    .noneMatch(helper -> helper.info().command().isPresent()));
+            Await.until(
+                    "Chromium's processes end",
+                    () -> helpers.stream()
+                            .noneMatch(helper -> helper.info().command().isPresent()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {

@@ -168,9 +168,11 @@ public abstract class SinkContract {
                 assertThat(catchThrowable(sink::awaitDelivery))
                         .as("the failure of the epoch")
                         .hasMessageContaining(fault.message())
-                        .isInstanceOfSatisfying(MillraceException.class, failure -> assertThat(failure.hint())
-                                .as("its hint")
-                                .isNotBlank());
+                        .isInstanceOfSatisfying(
+                                MillraceException.class,
+                                failure -> assertThat(failure.hint())
+                                        .as("its hint")
+                                        .isNotBlank());
                 assertThat(sink.takeRefused()).isEmpty();
             } finally {
                 fault.fix().execute();

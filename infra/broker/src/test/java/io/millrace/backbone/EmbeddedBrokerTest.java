@@ -197,8 +197,9 @@ class EmbeddedBrokerTest {
                     .withExactPort(taken.getLocalPort())
                     .withDataDirectory(scratch.resolve("log"));
             assertThatThrownBy(() -> EmbeddedBroker.start(options))
-                    .isInstanceOfSatisfying(BrokerException.class, failure -> assertThat(failure.reason())
-                            .isEqualTo(Reason.PORT_TAKEN))
+                    .isInstanceOfSatisfying(
+                            BrokerException.class,
+                            failure -> assertThat(failure.reason()).isEqualTo(Reason.PORT_TAKEN))
                     .hasMessageContaining("Port " + taken.getLocalPort() + " on 127.0.0.1 is not free")
                     .hasMessageContaining("choose another port");
             // The failed start has let go of the directory.
@@ -236,8 +237,9 @@ class EmbeddedBrokerTest {
         BrokerOptions options = BrokerOptions.onAnyPort().withDataDirectory(scratch.resolve("log"));
         try (EmbeddedBroker broker = EmbeddedBroker.start(options)) {
             assertThatThrownBy(() -> EmbeddedBroker.start(options))
-                    .isInstanceOfSatisfying(BrokerException.class, failure -> assertThat(failure.reason())
-                            .isEqualTo(Reason.DIRECTORY_LOCKED))
+                    .isInstanceOfSatisfying(
+                            BrokerException.class,
+                            failure -> assertThat(failure.reason()).isEqualTo(Reason.DIRECTORY_LOCKED))
                     .hasMessageContaining(broker.dataDirectory().toString())
                     .hasMessageContaining("in use by another broker of this process");
             assertThat(broker.failure()).isEmpty();
@@ -249,8 +251,9 @@ class EmbeddedBrokerTest {
     void aFileIsNoDataDirectory() throws Exception {
         Path file = Files.writeString(scratch.resolve("file"), "here first");
         assertThatThrownBy(() -> EmbeddedBroker.start(BrokerOptions.onAnyPort().withDataDirectory(file.resolve("log"))))
-                .isInstanceOfSatisfying(BrokerException.class, failure -> assertThat(failure.reason())
-                        .isEqualTo(Reason.DIRECTORY_UNWRITABLE))
+                .isInstanceOfSatisfying(
+                        BrokerException.class,
+                        failure -> assertThat(failure.reason()).isEqualTo(Reason.DIRECTORY_UNWRITABLE))
                 .hasMessageContaining(file.resolve("log").toString())
                 .hasMessageContaining("cannot be written");
     }
@@ -262,8 +265,9 @@ class EmbeddedBrokerTest {
         Files.writeString(photo, "not a log");
         assertThatThrownBy(
                         () -> EmbeddedBroker.start(BrokerOptions.onAnyPort().withDataDirectory(scratch.resolve("log"))))
-                .isInstanceOfSatisfying(BrokerException.class, failure -> assertThat(failure.reason())
-                        .isEqualTo(Reason.DIRECTORY_DAMAGED))
+                .isInstanceOfSatisfying(
+                        BrokerException.class,
+                        failure -> assertThat(failure.reason()).isEqualTo(Reason.DIRECTORY_DAMAGED))
                 .hasMessageContaining("photo.jpg");
         assertThat(photo).hasContent("not a log");
     }
@@ -272,8 +276,9 @@ class EmbeddedBrokerTest {
     void anUnknownBrokerSettingNamesTheNearest() {
         assertThatThrownBy(() -> EmbeddedBroker.start(
                         BrokerOptions.onAnyPort().withBrokerSettings(Map.of("message.max.byte", "1000"))))
-                .isInstanceOfSatisfying(BrokerException.class, failure -> assertThat(failure.reason())
-                        .isEqualTo(Reason.BAD_OPTION))
+                .isInstanceOfSatisfying(
+                        BrokerException.class,
+                        failure -> assertThat(failure.reason()).isEqualTo(Reason.BAD_OPTION))
                 .hasMessage("Kafka has no broker setting 'message.max.byte'. Did you mean 'message.max.bytes'?");
     }
 

@@ -100,8 +100,9 @@ class TopicsTest {
     void aMissingTopicNamesTheNearest() {
         topics.create(TopicSpec.of("shipments"));
         assertThatThrownBy(() -> topics.describe("shipment"))
-                .isInstanceOfSatisfying(BrokerException.class, failure -> assertThat(failure.reason())
-                        .isEqualTo(Reason.TOPIC_MISSING))
+                .isInstanceOfSatisfying(
+                        BrokerException.class,
+                        failure -> assertThat(failure.reason()).isEqualTo(Reason.TOPIC_MISSING))
                 .hasMessage("The topic 'shipment' does not exist on " + broker.bootstrapServers()
                         + ". Did you mean 'shipments'?");
         assertThatThrownBy(() -> topics.delete("nothing-like-it-anywhere"))
@@ -112,12 +113,14 @@ class TopicsTest {
     @Test
     void whatTheBrokerRefusesIsReported() {
         assertThatThrownBy(() -> topics.create(TopicSpec.of("no spaces, please")))
-                .isInstanceOfSatisfying(BrokerException.class, failure -> assertThat(failure.reason())
-                        .isEqualTo(Reason.TOPIC_REFUSED))
+                .isInstanceOfSatisfying(
+                        BrokerException.class,
+                        failure -> assertThat(failure.reason()).isEqualTo(Reason.TOPIC_REFUSED))
                 .hasMessageContaining("no spaces, please");
         assertThatThrownBy(() -> topics.create(TopicSpec.of("bad-setting").with("cleanup.policy", "shred")))
-                .isInstanceOfSatisfying(BrokerException.class, failure -> assertThat(failure.reason())
-                        .isEqualTo(Reason.TOPIC_REFUSED))
+                .isInstanceOfSatisfying(
+                        BrokerException.class,
+                        failure -> assertThat(failure.reason()).isEqualTo(Reason.TOPIC_REFUSED))
                 .hasMessageContaining("cleanup.policy");
     }
 
@@ -144,8 +147,9 @@ class TopicsTest {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Topics away = new Topics("127.0.0.1:" + silent.getLocalPort(), Duration.ofMillis(300))) {
             assertThatThrownBy(away::list)
-                    .isInstanceOfSatisfying(BrokerException.class, failure -> assertThat(failure.reason())
-                            .isEqualTo(Reason.BROKER_AWAY))
+                    .isInstanceOfSatisfying(
+                            BrokerException.class,
+                            failure -> assertThat(failure.reason()).isEqualTo(Reason.BROKER_AWAY))
                     .hasMessage("No broker answered at 127.0.0.1:" + silent.getLocalPort()
                             + " within 300 ms, while trying to list the topics. Check the address, and that the broker"
                             + " runs.");

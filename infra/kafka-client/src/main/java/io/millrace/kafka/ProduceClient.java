@@ -333,8 +333,10 @@ public final class ProduceClient {
         Map<TopicPartition, PartitionProduceResponse> answers = new HashMap<>();
         if (BrokerConnections.body(request.response().join()) instanceof ProduceResponse response) {
             noteThrottle(response.throttleTimeMs());
-            response.data().responses().forEach(topic -> topic.partitionResponses()
-                    .forEach(answer -> answers.put(new TopicPartition(topic.name(), answer.index()), answer)));
+            response.data()
+                    .responses()
+                    .forEach(topic -> topic.partitionResponses()
+                            .forEach(answer -> answers.put(new TopicPartition(topic.name(), answer.index()), answer)));
         }
         request.batches().forEach((partition, queued) -> {
             PartitionProduceResponse answer = answers.get(partition);
@@ -393,11 +395,12 @@ public final class ProduceClient {
                     brokers.await(deadlineNanos);
                 }
                 if (BrokerConnections.body(response.join()) instanceof ListOffsetsResponse listed) {
-                    listed.topics().forEach(topic -> topic.partitions().stream()
-                            .filter(answer -> answer.errorCode() == Errors.NONE.code())
-                            .forEach(answer -> ends.put(
-                                    new TopicPartition(topic.name(), answer.partitionIndex()),
-                                    new StableEnd(answer.offset(), answer.leaderEpoch()))));
+                    listed.topics()
+                            .forEach(topic -> topic.partitions().stream()
+                                    .filter(answer -> answer.errorCode() == Errors.NONE.code())
+                                    .forEach(answer -> ends.put(
+                                            new TopicPartition(topic.name(), answer.partitionIndex()),
+                                            new StableEnd(answer.offset(), answer.leaderEpoch()))));
                 }
             }
         } catch (KafkaException e) {

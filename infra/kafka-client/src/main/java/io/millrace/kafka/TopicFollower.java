@@ -335,8 +335,9 @@ public final class TopicFollower implements AutoCloseable {
         checkMetadata(from);
         for (TopicPartition partition : records.partitions()) {
             deliver(partition, records.records(partition), unneededBefore(partition));
-            paused.afterFetch(partition, waiting.stream().anyMatch(waiter -> waiter.missing()
-                    .containsKey(partition)));
+            paused.afterFetch(
+                    partition,
+                    waiting.stream().anyMatch(waiter -> waiter.missing().containsKey(partition)));
         }
     }
 

@@ -516,8 +516,9 @@ class PageTest {
 
     private void noComplaints() {
         assertThat(browser.complaints()).isEmpty();
-        assertThat(browser.requests()).isNotEmpty().allSatisfy(address -> assertThat(
-                        Map.of("localhost", true, "127.0.0.1", true))
-                .containsKey(URI.create(address).getHost()));
+        assertThat(browser.requests())
+                .isNotEmpty()
+                .allSatisfy(address -> assertThat(Map.of("localhost", true, "127.0.0.1", true))
+                        .containsKey(URI.create(address).getHost()));
     }
 }

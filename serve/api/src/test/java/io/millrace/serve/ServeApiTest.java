@@ -593,16 +593,21 @@ class ServeApiTest {
         JsonNode description = api.get("/api/openapi.json").json();
         assertThat(description.get("openapi").asText()).startsWith("3.1");
         Set<String> described = new TreeSet<>();
-        description.get("paths").properties().forEach(path -> path.getValue()
-                .fieldNames()
-                .forEachRemaining(method -> described.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+        description
+                .get("paths")
+                .properties()
+                .forEach(path -> path.getValue()
+                        .fieldNames()
+                        .forEachRemaining(
+                                method -> described.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
         Set<String> routes = new TreeSet<>(server.routes());
         routes.removeIf(route -> route.equals("GET /") || route.startsWith("GET /page/"));
         assertThat(described).isEqualTo(routes);
-        assertThat(description.findValuesAsText("$ref")).allSatisfy(reference -> assertThat(
-                        description.at(reference.substring(1)).isObject())
-                .as(reference)
-                .isTrue());
+        assertThat(description.findValuesAsText("$ref"))
+                .allSatisfy(reference -> assertThat(
+                                description.at(reference.substring(1)).isObject())
+                        .as(reference)
+                        .isTrue());
     }
 
     @Test

@@ -151,13 +151,12 @@ final class HttpQueries implements SqlQueries {
     }
 
     private static RuntimeException refusal(SqlFailure failure, String sql) {
-        int status =
-                switch (failure.state()) {
-                    case SQL_UNAVAILABLE, OUT_OF_MEMORY, TABLE_CHANGED -> 503;
-                    case CANCELED -> 504;
-                    case INTERNAL -> 500;
-                    default -> 400;
-                };
+        int status = switch (failure.state()) {
+            case SQL_UNAVAILABLE, OUT_OF_MEMORY, TABLE_CHANGED -> 503;
+            case CANCELED -> 504;
+            case INTERNAL -> 500;
+            default -> 400;
+        };
         String message = String.valueOf(failure.getMessage());
         if (failure.offset() >= 0) {
             String[] lines = sql.substring(0, sql.offsetByCodePoints(0, failure.offset()))

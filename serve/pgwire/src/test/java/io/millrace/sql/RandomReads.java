@@ -45,18 +45,17 @@ final class RandomReads {
     private String query() {
         List<String> columns = new ArrayList<>(OF_ORDERS);
         String keys = "o.id";
-        String from =
-                switch (random.nextInt(8)) {
-                    case 0 -> {
-                        columns.addAll(List.of("lower(o.email)", "o.country"));
-                        yield "listed o";
-                    }
-                    case 1 -> "(SELECT * FROM orders o WHERE " + condition(columns, 1) + top(columns, keys) + ") o";
-                    case 2 ->
-                        "(SELECT * FROM orders o WHERE id < 300 UNION ALL SELECT * FROM orders o WHERE id >= 300 AND "
-                                + condition(columns, 1) + ") o";
-                    default -> "orders o";
-                };
+        String from = switch (random.nextInt(8)) {
+            case 0 -> {
+                columns.addAll(List.of("lower(o.email)", "o.country"));
+                yield "listed o";
+            }
+            case 1 -> "(SELECT * FROM orders o WHERE " + condition(columns, 1) + top(columns, keys) + ") o";
+            case 2 ->
+                "(SELECT * FROM orders o WHERE id < 300 UNION ALL SELECT * FROM orders o WHERE id >= 300 AND "
+                        + condition(columns, 1) + ") o";
+            default -> "orders o";
+        };
         if (random.nextInt(3) == 0) {
             columns.addAll(List.of("c.id", "lower(c.email)", "c.country"));
             from += oneOf("", " LEFT", " RIGHT") + " JOIN customers c ON c.id = o.customer"

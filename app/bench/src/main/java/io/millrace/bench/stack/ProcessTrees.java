@@ -34,9 +34,10 @@ final class ProcessTrees {
         Map<String, Long> sums = new LinkedHashMap<>();
         roots.forEach((name, root) -> {
             Map<Long, Long> seen = cpuMillisByPid.computeIfAbsent(name, key -> new HashMap<>());
-            tree(root).forEach(process -> process.info()
-                    .totalCpuDuration()
-                    .ifPresent(cpu -> seen.put(process.pid(), cpu.toMillis())));
+            tree(root)
+                    .forEach(process -> process.info()
+                            .totalCpuDuration()
+                            .ifPresent(cpu -> seen.put(process.pid(), cpu.toMillis())));
             sums.put(name, seen.values().stream().mapToLong(Long::longValue).sum());
         });
         return sums;

@@ -74,15 +74,14 @@ final class PlanText {
     }
 
     private static String effect(ChangePlan.Part part, ChangePlan.Action action) {
-        String effect =
-                switch (part.effect()) {
-                    case KEPT -> "kept";
-                    case FILLED_FROM_STATE -> "filled from state";
-                    case READ_AGAIN -> action == ChangePlan.Action.CREATE ? "read" : "read again";
-                    case CONTINUES -> "continues from the switch";
-                    case NEEDS_DECISION -> "needs a decision";
-                    case DROPPED -> "dropped";
-                };
+        String effect = switch (part.effect()) {
+            case KEPT -> "kept";
+            case FILLED_FROM_STATE -> "filled from state";
+            case READ_AGAIN -> action == ChangePlan.Action.CREATE ? "read" : "read again";
+            case CONTINUES -> "continues from the switch";
+            case NEEDS_DECISION -> "needs a decision";
+            case DROPPED -> "dropped";
+        };
         return part.events() == null
                 ? effect
                 : String.format(Locale.ROOT, "%s (up to %,d events)", effect, part.events());

@@ -243,8 +243,13 @@ final class UpCommand implements Callable<Integer> {
                 Stage ready = other == null ? null : new Stage(projectOf(other), service, address, terminal);
                 FolderClaim claim = other == null
                         ? FolderClaim.take(folder).orElse(null)
-                        : standby.succeed(other, folder, ready, address, terminal, () -> log.given()
-                                .ifPresent(broker -> leadership.follow(broker, layout(null))))) {
+                        : standby.succeed(
+                                other,
+                                folder,
+                                ready,
+                                address,
+                                terminal,
+                                () -> log.given().ifPresent(broker -> leadership.follow(broker, layout(null))))) {
             if (claim == null) {
                 terminal.say("Cannot write to " + folder + ", so commands such as millrace status need --url.");
             }
@@ -300,8 +305,10 @@ final class UpCommand implements Callable<Integer> {
         }
         try (KafkaLog kafka = openAsLeader(claim, leadership, ready, terminal);
                 Publisher publisher = new Publisher(
-                        kafka.bootstrapServers(), claim == null ? null : folder, service, () -> policies.get()
-                                .get());
+                        kafka.bootstrapServers(),
+                        claim == null ? null : folder,
+                        service,
+                        () -> policies.get().get());
                 SchemaRegistry schemas = registry.open(address, kafka.bootstrapServers(), terminal);
                 ConnectService plugins = connect.open(address, kafka.bootstrapServers(), terminal);
                 Journal journal = claim == null ? null : new Journal(claim.journal(), service::names);

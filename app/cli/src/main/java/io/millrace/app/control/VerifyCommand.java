@@ -147,20 +147,18 @@ public final class VerifyCommand implements Callable<Integer> {
         JsonNode rows = result.path("rows");
         String outcome = result.path("outcome").asText();
         String reason = result.path("reason").asText("");
-        String reference =
-                switch (result.path("kind").asText()) {
-                    case "cdc" -> "its database";
-                    case "view" -> "its query";
-                    default -> result.hasNonNull("method") ? "its query" : "what was delivered";
-                };
-        String verdict =
-                switch (outcome) {
-                    case "equal" -> "equals " + reference + ": " + counts(rows);
-                    case "different" -> "DIFFERS from " + reference + ": " + counts(rows);
-                    case "repaired" -> "was repaired, and equals " + reference + ". Before: " + counts(rows);
-                    case "unverifiable" -> "cannot be verified: " + reason;
-                    default -> "was not verified: " + reason;
-                };
+        String reference = switch (result.path("kind").asText()) {
+            case "cdc" -> "its database";
+            case "view" -> "its query";
+            default -> result.hasNonNull("method") ? "its query" : "what was delivered";
+        };
+        String verdict = switch (outcome) {
+            case "equal" -> "equals " + reference + ": " + counts(rows);
+            case "different" -> "DIFFERS from " + reference + ": " + counts(rows);
+            case "repaired" -> "was repaired, and equals " + reference + ". Before: " + counts(rows);
+            case "unverifiable" -> "cannot be verified: " + reason;
+            default -> "was not verified: " + reason;
+        };
         List<String> lines = new ArrayList<>(List.of(result.path("table").asText() + " " + verdict + "."));
         if (result.hasNonNull("method")) {
             lines.add(

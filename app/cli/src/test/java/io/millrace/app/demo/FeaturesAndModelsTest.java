@@ -139,11 +139,13 @@ class FeaturesAndModelsTest {
                 List.of(
                         Map.of("customer", customer, "cents", cents, "bought_at", Event.text(time)),
                         Map.of("customer", -1, "cents", 1, "bought_at", Event.text(time.plusSeconds(1)))));
-        Await.until("the purchase of " + time, () -> features("customer_features")
-                .get(customer)
-                .at("/customer_features/values/bought_at")
-                .asText()
-                .equals(time.toString()));
+        Await.until(
+                "the purchase of " + time,
+                () -> features("customer_features")
+                        .get(customer)
+                        .at("/customer_features/values/bought_at")
+                        .asText()
+                        .equals(time.toString()));
     }
 
     private RunningPipeline serve(String topic, String sql) {

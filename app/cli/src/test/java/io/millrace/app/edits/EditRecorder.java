@@ -174,8 +174,9 @@ final class EditRecorder {
     private void add(String name, String sql, String fault, Map<String, String> edited) {
         plan(name, sql).ifPresent(old -> {
             List<Edit> edits = new ArrayList<>();
-            new TreeMap<>(edited).forEach((edit, text) -> plan(name + " " + edit, text)
-                    .ifPresent(next -> edits.add(new Edit(edit, text, Retention.of(runtime, old, next)))));
+            new TreeMap<>(edited)
+                    .forEach((edit, text) -> plan(name + " " + edit, text)
+                            .ifPresent(next -> edits.add(new Edit(edit, text, Retention.of(runtime, old, next)))));
             samples.add(new Sample(name, sql, old, fault, edits));
             System.out.println(name + " " + edits.stream().map(Edit::retention).toList());
         });

@@ -142,16 +142,15 @@ final class SampleRun {
                     ? change % KEYS
                     : new SplittableRandom(Objects.hash(request.table().name(), field.getName(), change))
                             .nextInt(KEYS + 1);
-            Object value =
-                    switch (field.getType().getTypeRoot()) {
-                        case INTEGER -> number;
-                        case BIGINT -> (long) number;
-                        case DOUBLE -> number / 2.0;
-                        case DECIMAL -> BigDecimal.valueOf(number * 125L, 2);
-                        case BOOLEAN -> number % 3 > 0;
-                        case VARCHAR -> "abc".substring(number % 3, number % 3 + 1);
-                        default -> LocalDateTime.of(2020, 1, 1, 0, 0).plusSeconds(change);
-                    };
+            Object value = switch (field.getType().getTypeRoot()) {
+                case INTEGER -> number;
+                case BIGINT -> (long) number;
+                case DOUBLE -> number / 2.0;
+                case DECIMAL -> BigDecimal.valueOf(number * 125L, 2);
+                case BOOLEAN -> number % 3 > 0;
+                case VARCHAR -> "abc".substring(number % 3, number % 3 + 1);
+                default -> LocalDateTime.of(2020, 1, 1, 0, 0).plusSeconds(change);
+            };
             values.add(number == KEYS && !(value instanceof LocalDateTime) ? null : value);
         }
         return new TestRow(kind, values);

@@ -62,8 +62,10 @@ final class ExampleProject {
 
     /** Waits until the server has a dashboard, and runs its queries. */
     void queryDashboard(String name) throws Exception {
-        Await.until("the dashboard " + name + " is read", Session.LIMIT, () -> !dashboard(name)
-                .isMissingNode());
+        Await.until(
+                "the dashboard " + name + " is read",
+                Session.LIMIT,
+                () -> !dashboard(name).isMissingNode());
         JsonNode dashboard = dashboard(name);
         if (dashboard.hasNonNull("problem") || dashboard.path("panels").isEmpty()) {
             throw new AssertionError(dashboard.toString());
@@ -148,8 +150,10 @@ final class ExampleProject {
         }
         for (Definitions.Definition table : catalog.editableTables()) {
             String name = table.place().name().text();
-            Await.until(name + " is served", limit, () -> send(request("/api/tables/" + name))
-                    .has("rows"));
+            Await.until(
+                    name + " is served",
+                    limit,
+                    () -> send(request("/api/tables/" + name)).has("rows"));
         }
     }
 

@@ -105,8 +105,9 @@ class ManualTextTest {
     /** picocli formats these texts, and prints a warning with the help if it cannot. */
     @Test
     void helpTextsEscapePercentSigns() {
-        assertThat(helpTexts(CommandReference.root())).isNotEmpty().noneMatch(text -> text.replaceAll("%[%n]", "")
-                .contains("%"));
+        assertThat(helpTexts(CommandReference.root()))
+                .isNotEmpty()
+                .noneMatch(text -> text.replaceAll("%[%n]", "").contains("%"));
     }
 
     private static Stream<String> helpTexts(CommandLine command) {
@@ -251,8 +252,9 @@ class ManualTextTest {
             assertThat(found("(\n\n {4,}\\S.*|```.*)", page.prose()))
                     .as(page.name())
                     .isEmpty();
-            assertThat(page.blocks()).allMatch(block -> block.language()
-                    .matches("sql|sh|console|yaml|text|json|xml|java|ini|python|dockerfile|jinja"));
+            assertThat(page.blocks())
+                    .allMatch(block -> block.language()
+                            .matches("sql|sh|console|yaml|text|json|xml|java|ini|python|dockerfile|jinja"));
         }
     }
 

@@ -105,9 +105,10 @@ final class BatchJob {
     boolean mixesPoints(RandomProject project, Relation table) {
         Set<Relation> there = new HashSet<>();
         Set<Relation> here = new HashSet<>();
-        Stream.concat(Stream.of(table), project.below(table)).forEach(reader -> project.inputsOf(reader)
-                .filter(input -> !project.tables().contains(input))
-                .forEach((has(reader) ? there : here)::add));
+        Stream.concat(Stream.of(table), project.below(table))
+                .forEach(reader -> project.inputsOf(reader)
+                        .filter(input -> !project.tables().contains(input))
+                        .forEach((has(reader) ? there : here)::add));
         return !Collections.disjoint(there, here);
     }
 

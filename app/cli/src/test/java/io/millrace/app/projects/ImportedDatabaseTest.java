@@ -113,15 +113,18 @@ class ImportedDatabaseTest {
         database.execute("UPDATE sales.orders SET rate = 0.5");
         assertThat(server.ask("SELECT fee FROM sales.fees")).isEqualTo("5001");
         assertThat(server.log()).doesNotContain("copied again", "error");
-        Await.until("the added column is known", () -> !server.ask("SELECT added FROM sales.orders")
-                .startsWith("ERROR"));
+        Await.until(
+                "the added column is known",
+                () -> !server.ask("SELECT added FROM sales.orders").startsWith("ERROR"));
         assertThat(server.ask("SELECT added FROM sales.orders")).isEqualTo("1");
         assertThat(server.log()).contains("copied again: a query reads added");
         database.execute("INSERT INTO \"Odd, (name)\" VALUES (2, 1 / 3.0)");
-        Await.until("rounding is reported", () -> server.get("/api/tables/others")
-                .path("warnings")
-                .toString()
-                .contains("are rounded"));
+        Await.until(
+                "rounding is reported",
+                () -> server.get("/api/tables/others")
+                        .path("warnings")
+                        .toString()
+                        .contains("are rounded"));
     }
 
     @Test

@@ -53,8 +53,9 @@ class ImportedViewsTest {
                         "the project is healthy",
                         () -> server.log().contains("Ctrl-C") && server.statusOf("/health") == 200);
                 database.execute("INSERT INTO tasks VALUES (3, now() + interval '3 seconds', 30)");
-                Await.until("the task becomes late", () -> server.ask("SELECT n FROM late")
-                        .equals("2"));
+                Await.until(
+                        "the task becomes late",
+                        () -> server.ask("SELECT n FROM late").equals("2"));
                 server.ask("SET millrace.read_your_writes = on");
                 for (String query : List.of(
                         "SELECT * FROM large ORDER BY 1",
@@ -121,10 +122,12 @@ class ImportedViewsTest {
         assertThat(CommandRun.of("check", folder.toString(), "--database", url).out())
                 .contains(
                         "replaced function above", "replaced view late", "replaced view ages", "dropped view doubled");
-        Await.until("readers are warned", () -> server.get("/api/tables/large")
-                .path("warnings")
-                .toString()
-                .contains("replaced function above"));
+        Await.until(
+                "readers are warned",
+                () -> server.get("/api/tables/large")
+                        .path("warnings")
+                        .toString()
+                        .contains("replaced function above"));
         assertThat(CommandRun.of("status", "-C", folder.toString()).out())
                 .contains("replaced view late", "replaced view ages");
 
@@ -132,10 +135,12 @@ class ImportedViewsTest {
         assertThat(late).content().endsWith("-- mine\n");
         Await.until(
                 "the new function runs", () -> server.ask("SELECT * FROM large").equals("1"));
-        Await.until("the warning ends", () -> !server.get("/api/tables/large")
-                .path("warnings")
-                .toString()
-                .contains("replaced"));
+        Await.until(
+                "the warning ends",
+                () -> !server.get("/api/tables/large")
+                        .path("warnings")
+                        .toString()
+                        .contains("replaced"));
     }
 
     private String importing(String... options) throws Exception {

@@ -161,23 +161,22 @@ record LifeVersion(Map<Knob, String> choices) {
         String where = " WHERE " + get(Knob.FILTER);
         String totals = "SELECT g, " + calls + " FROM $e" + where + " GROUP BY g";
         String dimension = "(SELECT * FROM $d WHERE " + get(Knob.DIMENSION_FILTER) + ")";
-        String state =
-                switch (get(Knob.SHAPE)) {
-                    case "totals" -> totals;
-                    case "joined" ->
-                        "SELECT l.g, n + COALESCE(w, 0) AS n, c FROM (" + totals + ") AS l LEFT JOIN " + dimension
-                                + " AS r ON l.g = r.g";
-                    case "top" ->
-                        "SELECT g, n, c FROM (SELECT *, ROW_NUMBER() OVER (ORDER BY n DESC, g) AS place FROM (" + totals
-                                + ") AS totals) AS ranked WHERE place <= 2";
-                    case "windows" ->
-                        "SELECT g || " + windowId(forDuckDb) + " AS g, " + calls + " FROM " + windows(forDuckDb) + where
-                                + " GROUP BY g, window_start, window_end";
-                    case "rows" -> "SELECT CAST(id AS VARCHAR) AS g, v AS n, id % 4 AS c FROM $e" + where;
-                    default ->
-                        "SELECT g, " + calls + " FROM (SELECT CAST(w % 2 AS VARCHAR) AS g, w AS v FROM " + dimension
-                                + " AS r) AS halves GROUP BY g";
-                };
+        String state = switch (get(Knob.SHAPE)) {
+            case "totals" -> totals;
+            case "joined" ->
+                "SELECT l.g, n + COALESCE(w, 0) AS n, c FROM (" + totals + ") AS l LEFT JOIN " + dimension
+                        + " AS r ON l.g = r.g";
+            case "top" ->
+                "SELECT g, n, c FROM (SELECT *, ROW_NUMBER() OVER (ORDER BY n DESC, g) AS place FROM (" + totals
+                        + ") AS totals) AS ranked WHERE place <= 2";
+            case "windows" ->
+                "SELECT g || " + windowId(forDuckDb) + " AS g, " + calls + " FROM " + windows(forDuckDb) + where
+                        + " GROUP BY g, window_start, window_end";
+            case "rows" -> "SELECT CAST(id AS VARCHAR) AS g, v AS n, id % 4 AS c FROM $e" + where;
+            default ->
+                "SELECT g, " + calls + " FROM (SELECT CAST(w % 2 AS VARCHAR) AS g, w AS v FROM " + dimension
+                        + " AS r) AS halves GROUP BY g";
+        };
         // Every version reads c, or the planner would drop its state.
         return "SELECT g, " + get(Knob.PROJECTION) + " AS n, "
                 + (get(Knob.COLUMN).isEmpty() ? "n" : get(Knob.COLUMN)) + " AS m FROM (" + state + ") AS state WHERE "

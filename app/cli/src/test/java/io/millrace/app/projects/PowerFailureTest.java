@@ -182,9 +182,10 @@ class PowerFailureTest {
         awaitRows("worth", pairs(worth), () -> query(server, "SELECT concat(g, '=', cents) FROM worth"));
 
         awaitRows("copies", idsOfGroup(paid, 0), () -> ids(events(server, "copies").stream()));
-        awaitRows("ledger", idsOfGroup(paid, 1), () -> postgres.execute("SELECT id FROM ledger")
-                .lines()
-                .toList());
+        awaitRows(
+                "ledger",
+                idsOfGroup(paid, 1),
+                () -> postgres.execute("SELECT id FROM ledger").lines().toList());
         awaitRows("archive", idsOfGroup(paid, 2), this::archived);
         JsonNode health = server.get("/health");
         assertThat(health.path("status").asText()).as("%s", health).isEqualTo("ok");

@@ -378,9 +378,10 @@ class RandomDatabasesTest {
     /** The tables are right, so {@code millrace verify} must not find a difference. */
     private void verify() throws Exception {
         server.post("/api/verify");
-        Await.until("the verification ends", LIMIT.multipliedBy(10), () -> server.get("/api/verify")
-                .path("run")
-                .hasNonNull("finishedMillis"));
+        Await.until(
+                "the verification ends",
+                LIMIT.multipliedBy(10),
+                () -> server.get("/api/verify").path("run").hasNonNull("finishedMillis"));
         Map<String, Integer> counts = new TreeMap<>();
         for (JsonNode result : server.get("/api/verify").at("/run/results")) {
             String outcome = result.path("outcome").asText();
@@ -399,10 +400,12 @@ class RandomDatabasesTest {
     }
 
     private void checkSinks() throws Exception {
-        await(batch -> batch.newest().sinkDifferences().isEmpty(), batch -> batch.newest()
-                .sinkDifferences()
-                .forEach((seed, wrong) ->
-                        batch.fail(seed, "the JDBC sink's tables differ:\n  " + String.join("\n  ", wrong))));
+        await(
+                batch -> batch.newest().sinkDifferences().isEmpty(),
+                batch -> batch.newest()
+                        .sinkDifferences()
+                        .forEach((seed, wrong) ->
+                                batch.fail(seed, "the JDBC sink's tables differ:\n  " + String.join("\n  ", wrong))));
     }
 
     private List<String> problems(DatabaseBatch batch) throws Exception {

@@ -191,8 +191,10 @@ class RandomRefactoringsTest {
                 }
                 server = new Server(project, server.brokerPort());
                 outputs.connect(server);
-                Await.until("the pipelines are known", Server.LIMIT, () -> server.log()
-                        .contains("Ctrl-C"));
+                Await.until(
+                        "the pipelines are known",
+                        Server.LIMIT,
+                        () -> server.log().contains("Ctrl-C"));
             } catch (Exception | AssertionError e) {
                 restartFailure = e;
             }

@@ -43,8 +43,9 @@ class SharedRowsTest {
                 folder.resolve("orders.sql"),
                 "SET 'table.sql-dialect' = 'postgres'; CREATE TABLE orders (id bigint PRIMARY KEY, shop int, cents bigint, note text);");
         server = new Server(folder, 0);
-        Await.until("the table exists", () -> server.ask("SELECT count(*) FROM orders")
-                .equals("0"));
+        Await.until(
+                "the table exists",
+                () -> server.ask("SELECT count(*) FROM orders").equals("0"));
         execute("INSERT INTO orders SELECT n, n % 7, n * 31 % 1000, 'note ' || n % 11 FROM generate_series(1, " + ROWS
                 + ") AS t(n)");
         save("by_shop", "SELECT shop AS k, SUM(cents) AS v FROM orders GROUP BY shop");

@@ -90,9 +90,10 @@ final class TextChecks {
                     && before.readsAppends(old)
                     && next.readsAppends(table)
                     && !partialBeforeStep.contains(table.id())
-                    && next.upstream(table.id()).stream().allMatch(id -> next.find(id)
-                            .map(Table::query)
-                            .equals(before.find(id).map(Table::query)))) {
+                    && next.upstream(table.id()).stream()
+                            .allMatch(id -> next.find(id)
+                                    .map(Table::query)
+                                    .equals(before.find(id).map(Table::query)))) {
                 Set<String> keys = keys(sources.answer(before, table.id()));
                 keys.retainAll(keys(sources.answer(next, table.id())));
                 lastingKeys.put(table.id(), keys);

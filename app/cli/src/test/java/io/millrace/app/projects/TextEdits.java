@@ -227,9 +227,10 @@ final class TextEdits {
 
     /** Whether all that a change may recompute still has its whole input, and feeds no log. */
     static boolean canBeRecomputed(Table changed, ProjectText before, ProjectText after) {
-        return Stream.of(before, after).allMatch(text -> affected(text, changed.id()).stream()
-                .allMatch(id -> text.expiredRoots(id).isEmpty()
-                        && text.find(id).orElseThrow().kind() != Kind.LOG));
+        return Stream.of(before, after)
+                .allMatch(text -> affected(text, changed.id()).stream()
+                        .allMatch(id -> text.expiredRoots(id).isEmpty()
+                                && text.find(id).orElseThrow().kind() != Kind.LOG));
     }
 
     /** A table, those that may share its pipeline, and so on downstream. */

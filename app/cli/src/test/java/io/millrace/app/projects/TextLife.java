@@ -240,8 +240,9 @@ final class TextLife {
         } else {
             remove.run();
         }
-        await("the server has noticed that " + file + " is gone", () -> statements().stream()
-                .noneMatch(statement -> statement.startsWith(file)));
+        await(
+                "the server has noticed that " + file + " is gone",
+                () -> statements().stream().noneMatch(statement -> statement.startsWith(file)));
         sources.send(server());
         AtomicFile.write(host.folder().resolve(file), saved.get(file));
         awaitNoticed(text());

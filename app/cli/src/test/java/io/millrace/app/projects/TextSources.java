@@ -176,8 +176,9 @@ final class TextSources {
         Map<String, String> compacted =
                 Map.of("cleanup.policy", "compact", "segment.ms", "2000", "min.cleanable.dirty.ratio", "0.01");
         return sources.stream()
-                .flatMap(source -> source.topics().stream().map(topic -> new NewTopic(topic, 1, (short) 1)
-                        .configs(source.kind == Ingredient.COMPACTED_TOPIC ? compacted : Map.of())))
+                .flatMap(source -> source.topics().stream()
+                        .map(topic -> new NewTopic(topic, 1, (short) 1)
+                                .configs(source.kind == Ingredient.COMPACTED_TOPIC ? compacted : Map.of())))
                 .toList();
     }
 

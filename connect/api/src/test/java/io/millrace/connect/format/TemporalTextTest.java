@@ -33,13 +33,12 @@ class TemporalTextTest {
                     .as(written)
                     .isEqualTo(time.toInstant(ZoneOffset.UTC).toEpochMilli());
             assertThat(text.timestamp().getNanoOfMillisecond()).isZero();
-            long step =
-                    switch (random.nextInt(4)) {
-                        case 0 -> random.nextInt(100_000);
-                        case 1 -> -random.nextInt(100_000);
-                        case 2 -> 1;
-                        default -> random.nextInt(2_000_000_000);
-                    };
+            long step = switch (random.nextInt(4)) {
+                case 0 -> random.nextInt(100_000);
+                case 1 -> -random.nextInt(100_000);
+                case 2 -> 1;
+                default -> random.nextInt(2_000_000_000);
+            };
             time = time.plusNanos(step * 1_000_000);
         }
     }

@@ -158,8 +158,9 @@ class HostedFormatTest {
         TableOptions wrong = options("debezium-json", "debezium-json.ignore-parse-error", "true");
         Formats.find(wrong, FactoryUtil.FORMAT, HOSTED).orElseThrow().decoders(DecoderRequest.all(TYPE));
         assertThatThrownBy(wrong::checkAllRead)
-                .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.hint())
-                        .isEqualTo("Did you mean 'debezium-json.ignore-parse-errors'?"));
+                .isInstanceOfSatisfying(
+                        MillraceException.class,
+                        e -> assertThat(e.hint()).isEqualTo("Did you mean 'debezium-json.ignore-parse-errors'?"));
     }
 
     @Test

@@ -50,11 +50,13 @@ record ColumnText(Column column, SqlDialect dialect, String name, String sql, Fu
         if (column.kind() != Kind.PRINTED && CONVERTED.matcher(column.type()).matches()) {
             return null;
         } else if (column.type().equals("real")) {
-            return new Form("encode(float4send(" + name + "), 'hex')", value -> HexFormat.of()
-                    .toHexDigits(Float.floatToIntBits(Float.parseFloat(value.asText()))));
+            return new Form(
+                    "encode(float4send(" + name + "), 'hex')",
+                    value -> HexFormat.of().toHexDigits(Float.floatToIntBits(Float.parseFloat(value.asText()))));
         } else if (column.type().equals("double precision")) {
-            return new Form("encode(float8send(" + name + "), 'hex')", value -> HexFormat.of()
-                    .toHexDigits(Double.doubleToLongBits(Double.parseDouble(value.asText()))));
+            return new Form(
+                    "encode(float8send(" + name + "), 'hex')",
+                    value -> HexFormat.of().toHexDigits(Double.doubleToLongBits(Double.parseDouble(value.asText()))));
         }
         return switch (column.kind()) {
             case BOOLEAN -> new Form(name + "::text", JsonNode::asText);
@@ -131,12 +133,11 @@ record ColumnText(Column column, SqlDialect dialect, String name, String sql, Fu
         } else if (dialect == SqlDialect.MYSQL) {
             return dialect.of(column.type().replaceFirst("\\(.*", ""), TextNode.valueOf(text));
         }
-        boolean isExact =
-                switch (column.kind()) {
-                    case INTEGER, TEXT, DATE, TIME, TIMESTAMP, INSTANT -> true;
-                    case FRACTION -> column.type().startsWith("numeric");
-                    case BOOLEAN, BINARY, ARRAY, PRINTED, OTHER -> false;
-                };
+        boolean isExact = switch (column.kind()) {
+            case INTEGER, TEXT, DATE, TIME, TIMESTAMP, INSTANT -> true;
+            case FRACTION -> column.type().startsWith("numeric");
+            case BOOLEAN, BINARY, ARRAY, PRINTED, OTHER -> false;
+        };
         return isExact ? dialect.of("TEXT", TextNode.valueOf(text)) : null;
     }
 }

@@ -128,8 +128,10 @@ record CopiedSchema(
                         .computeIfAbsent(column.name(), name -> new TreeSet<>())
                         .add(column.signature()));
         if (signatures.containsKey(KeylessRows.COLUMN)) {
-            signatures.keySet().removeIf(name -> now.stream()
-                    .anyMatch(table -> table.column(name).isEmpty()));
+            signatures
+                    .keySet()
+                    .removeIf(name ->
+                            now.stream().anyMatch(table -> table.column(name).isEmpty()));
         }
         Map<String, String> digests = new HashMap<>();
         signatures.forEach((name, all) -> digests.put(name, digest(String.join("\n", all))));

@@ -254,28 +254,19 @@ final class MysqlCatalog implements Catalog {
 
     private Column column(Row row) {
         String base = row.text("base").toLowerCase(Locale.ROOT);
-        Kind kind =
-                switch (base) {
-                    case "tinyint", "smallint", "mediumint", "int", "bigint", "year" -> Kind.INTEGER;
-                    case "decimal" -> row.number("scale") == 0 ? Kind.INTEGER : Kind.FRACTION;
-                    case "float", "double" -> Kind.FRACTION;
-                    case "char",
-                            "varchar",
-                            "tinytext",
-                            "text",
-                            "mediumtext",
-                            "longtext",
-                            "enum",
-                            "set",
-                            "json",
-                            "uuid" -> Kind.TEXT;
-                    case "binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob" -> Kind.BINARY;
-                    case "date" -> Kind.DATE;
-                    case "time" -> Kind.TIME;
-                    case "datetime" -> Kind.TIMESTAMP;
-                    case "timestamp" -> Kind.INSTANT;
-                    default -> Kind.OTHER;
-                };
+        Kind kind = switch (base) {
+            case "tinyint", "smallint", "mediumint", "int", "bigint", "year" -> Kind.INTEGER;
+            case "decimal" -> row.number("scale") == 0 ? Kind.INTEGER : Kind.FRACTION;
+            case "float", "double" -> Kind.FRACTION;
+            case "char", "varchar", "tinytext", "text", "mediumtext", "longtext", "enum", "set", "json", "uuid" ->
+                Kind.TEXT;
+            case "binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob" -> Kind.BINARY;
+            case "date" -> Kind.DATE;
+            case "time" -> Kind.TIME;
+            case "datetime" -> Kind.TIMESTAMP;
+            case "timestamp" -> Kind.INSTANT;
+            default -> Kind.OTHER;
+        };
         // Widening an integer or a text, or adding to an enum, changes no value.
         boolean isWidened = kind == Kind.TEXT || (kind == Kind.INTEGER && !base.equals("decimal"));
         String signature =

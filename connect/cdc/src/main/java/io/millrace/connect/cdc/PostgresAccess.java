@@ -164,12 +164,11 @@ final class PostgresAccess {
     }
 
     private ForeignAccess.Relation relation(Row row, List<Row> policies) {
-        Kind kind =
-                switch (row.text("relkind")) {
-                    case "v" -> row.is("is_invoker") ? Kind.INVOKER_VIEW : Kind.VIEW;
-                    case "m" -> Kind.MATERIALIZED_VIEW;
-                    default -> Kind.TABLE;
-                };
+        Kind kind = switch (row.text("relkind")) {
+            case "v" -> row.is("is_invoker") ? Kind.INVOKER_VIEW : Kind.VIEW;
+            case "m" -> Kind.MATERIALIZED_VIEW;
+            default -> Kind.TABLE;
+        };
         return new ForeignAccess.Relation(
                 row.text("schema"),
                 row.text("name"),

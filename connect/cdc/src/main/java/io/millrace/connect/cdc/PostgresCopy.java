@@ -196,8 +196,9 @@ final class PostgresCopy implements AutoCloseable {
     }
 
     private boolean hasUsualModes() {
-        return USUAL_MODES.entrySet().stream().allMatch(mode -> config.getOrDefault(mode.getKey(), mode.getValue())
-                .equals(mode.getValue()));
+        return USUAL_MODES.entrySet().stream()
+                .allMatch(mode ->
+                        config.getOrDefault(mode.getKey(), mode.getValue()).equals(mode.getValue()));
     }
 
     private String statement(TableId table, List<CopyEncoder.Column> columns) {

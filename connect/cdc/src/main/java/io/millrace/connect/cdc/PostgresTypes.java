@@ -126,14 +126,13 @@ final class PostgresTypes {
     private String define(Row type) {
         String name = nameOf(type);
         if (!definitions.containsKey(name)) {
-            String statement =
-                    switch (type.text("kind")) {
-                        case "e" -> "CREATE TYPE " + name + " AS ENUM (" + type.text("labels") + ")";
-                        case "d" ->
-                            "CREATE DOMAIN " + name + " AS " + declared(type.text("base"), type.text("base_text"))
-                                    + collateClause(type.text("collation"));
-                        default -> "CREATE TYPE " + name;
-                    };
+            String statement = switch (type.text("kind")) {
+                case "e" -> "CREATE TYPE " + name + " AS ENUM (" + type.text("labels") + ")";
+                case "d" ->
+                    "CREATE DOMAIN " + name + " AS " + declared(type.text("base"), type.text("base_text"))
+                            + collateClause(type.text("collation"));
+                default -> "CREATE TYPE " + name;
+            };
             definitions.put(name, new ForeignSchema.Type(schemaOf(type), statement));
         }
         return name;

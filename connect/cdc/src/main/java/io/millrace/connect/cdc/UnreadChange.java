@@ -50,17 +50,18 @@ record UnreadChange(String reason, @Nullable Set<String> tables, boolean isState
             return new UnreadChange("an XA transaction was rolled back after its rows were logged", null, false);
         }
         String rest = sql.substring(verb.end());
-        List<String> names =
-                switch (word) {
-                    case "INSERT", "REPLACE" ->
-                        names(database, INSERT_OPTIONS.matcher(rest).replaceFirst(""), 1);
-                    case "UPDATE", "DELETE" -> names(database, beforeConditions(rest), Integer.MAX_VALUE);
-                    case "WITH" -> names(database, rest, Integer.MAX_VALUE);
-                    default -> List.of(); // the call of a stored function is logged as a SELECT
-                };
+        List<String> names = switch (word) {
+            case "INSERT", "REPLACE" ->
+                names(database, INSERT_OPTIONS.matcher(rest).replaceFirst(""), 1);
+            case "UPDATE", "DELETE" -> names(database, beforeConditions(rest), Integer.MAX_VALUE);
+            case "WITH" -> names(database, rest, Integer.MAX_VALUE);
+            default -> List.of(); // the call of a stored function is logged as a SELECT
+        };
         boolean isKnown = !names.isEmpty()
-                && QUOTED_NAME.matcher(statement).results().noneMatch(name -> ODD_NAME.matcher(name.group(1))
-                        .find());
+                && QUOTED_NAME
+                        .matcher(statement)
+                        .results()
+                        .noneMatch(name -> ODD_NAME.matcher(name.group(1)).find());
         return new UnreadChange(STATEMENT, isKnown ? Set.copyOf(names) : null, true);
     }
 

@@ -273,8 +273,9 @@ class ComparisonTest {
                 assertFinds(stock, 1);
 
                 primary.execute("INSERT INTO stock VALUES (2, 0)");
-                Await.until("the replica has the row", () -> replica.execute("SELECT COUNT(*) FROM stock")
-                        .equals("2"));
+                Await.until(
+                        "the replica has the row",
+                        () -> replica.execute("SELECT COUNT(*) FROM stock").equals("2"));
                 assertFinds(stock, 1, "{id:2} missing");
 
                 replica.execute("SET binlog_format = STATEMENT; UPDATE stock SET v = 7 WHERE id = 1");

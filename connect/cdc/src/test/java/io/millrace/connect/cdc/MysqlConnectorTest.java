@@ -47,8 +47,10 @@ class MysqlConnectorTest {
         thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
         try {
             assertThatThrownBy(MysqlFamily::withDriver)
-                    .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.hint())
-                            .contains("into " + Path.of(System.getProperty("user.dir"), "lib") + " "));
+                    .isInstanceOfSatisfying(
+                            MillraceException.class,
+                            e -> assertThat(e.hint())
+                                    .contains("into " + Path.of(System.getProperty("user.dir"), "lib") + " "));
         } finally {
             thread.setContextClassLoader(before);
         }

@@ -254,9 +254,11 @@ class PostgresCdcTest {
             quiet.await("1");
             postgres.execute("INSERT INTO busy SELECT repeat('x', 500) FROM generate_series(1, 2000)");
             String end = postgres.execute("SELECT pg_current_wal_lsn()");
-            Await.until("the slot has advanced", () -> postgres.execute("SELECT confirmed_flush_lsn >= '" + end
-                            + "' FROM pg_replication_slots WHERE slot_name = 'millrace_postgres'")
-                    .equals("t"));
+            Await.until(
+                    "the slot has advanced",
+                    () -> postgres.execute("SELECT confirmed_flush_lsn >= '" + end
+                                    + "' FROM pg_replication_slots WHERE slot_name = 'millrace_postgres'")
+                            .equals("t"));
             assertThat(ProcessGauges.read())
                     .anyMatch(gauge -> gauge.name().equals("millrace.cdc.retained.wal.bytes")
                             && gauge.tags().containsValue("millrace_postgres"));
@@ -483,12 +485,14 @@ class PostgresCdcTest {
                 drained.awaitProblem(problem -> problem == null);
                 postgres.execute("INSERT INTO drained VALUES (4)");
                 drained.await("2", "4"); // a copy would have brought row 1
-                Await.until("one slot is left", () -> postgres.execute(
-                                "SELECT slot_name FROM pg_replication_slots UNION ALL SELECT pubname FROM pg_publication")
-                        .lines()
-                        .filter(name -> name.matches("millrace_(kept|drained)"))
-                        .toList()
-                        .equals(List.of("millrace_kept", "millrace_kept")));
+                Await.until(
+                        "one slot is left",
+                        () -> postgres.execute(
+                                        "SELECT slot_name FROM pg_replication_slots UNION ALL SELECT pubname FROM pg_publication")
+                                .lines()
+                                .filter(name -> name.matches("millrace_(kept|drained)"))
+                                .toList()
+                                .equals(List.of("millrace_kept", "millrace_kept")));
             }
         }
     }

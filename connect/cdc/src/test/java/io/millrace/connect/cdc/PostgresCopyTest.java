@@ -216,9 +216,10 @@ class PostgresCopyTest {
             states.await("1, new", "2, new");
             execute("DELETE FROM notes WHERE id = 2; INSERT INTO notes VALUES (3, 'new', 'c', 'long')");
             feed.await("{\"id\":3}", row -> row != null);
-            assertThat(feed.awaitRecords(2).values()).allSatisfy(record -> assertThat(record)
-                    .contains("millrace.columns=[\"id\",\"state\"]")
-                    .doesNotContain("title", "body"));
+            assertThat(feed.awaitRecords(2).values())
+                    .allSatisfy(record -> assertThat(record)
+                            .contains("millrace.columns=[\"id\",\"state\"]")
+                            .doesNotContain("title", "body"));
             try (DeclaredTable titles = declare("notes", "id INT, title STRING", options)) {
                 titles.await("1, a", "3, c");
                 assertThat(titles.history()).containsExactly("1, a", "3, c");
@@ -367,8 +368,9 @@ class PostgresCopyTest {
             rows.events().forEach(event -> keys.add(new String(event.key(), StandardCharsets.UTF_8)));
         }
         assertThat(keys).hasSize(100).doesNotHaveDuplicates();
-        Await.until("the interrupted copies have disconnected", () -> postgres.execute(
-                        "SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'COPY%'")
-                .equals("0"));
+        Await.until(
+                "the interrupted copies have disconnected",
+                () -> postgres.execute("SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'COPY%'")
+                        .equals("0"));
     }
 }

@@ -99,8 +99,10 @@ class PostgresJoinTest {
     }
 
     private void awaitSlotWaitsFor(String transaction) throws Exception {
-        Await.until("the slot waits", () -> postgres.execute("SELECT transactionid FROM pg_locks WHERE NOT granted")
-                .equals(transaction));
+        Await.until(
+                "the slot waits",
+                () -> postgres.execute("SELECT transactionid FROM pg_locks WHERE NOT granted")
+                        .equals(transaction));
     }
 
     private DeclaredTable declare(EmbeddedBroker broker, String table) throws Exception {

@@ -62,14 +62,13 @@ final class FakeFields {
     }
 
     private FieldGenerator of(String name, LogicalType type) {
-        FieldGenerator generator =
-                switch (type.getTypeRoot()) {
-                    case ARRAY -> array(name, ((ArrayType) type).getElementType());
-                    case MULTISET -> multiset(name, ((MultisetType) type).getElementType());
-                    case MAP -> map(name, (MapType) type);
-                    case ROW -> row(name, (RowType) type);
-                    default -> value(name, type);
-                };
+        FieldGenerator generator = switch (type.getTypeRoot()) {
+            case ARRAY -> array(name, ((ArrayType) type).getElementType());
+            case MULTISET -> multiset(name, ((MultisetType) type).getElementType());
+            case MAP -> map(name, (MapType) type);
+            case ROW -> row(name, (RowType) type);
+            default -> value(name, type);
+        };
         float nullRate = options.get(
                 ConfigOptions.key(FIELDS + name + ".null-rate").floatType().defaultValue(0f));
         if (!(nullRate >= 0 && nullRate <= 1)) {

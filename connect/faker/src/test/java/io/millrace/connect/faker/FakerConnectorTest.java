@@ -180,9 +180,10 @@ class FakerConnectorTest {
                     .isEqualTo(5);
         });
         assertThat(rows.stream().filter(row -> row.getField(3) == null).count()).isBetween(100L, 200L);
-        assertThat(rows).filteredOn(row -> row.getField(3) != null).allSatisfy(row -> assertThat(
-                        ((Row) row.getField(3)).getField(1))
-                .isEqualTo(7));
+        assertThat(rows)
+                .filteredOn(row -> row.getField(3) != null)
+                .allSatisfy(
+                        row -> assertThat(((Row) row.getField(3)).getField(1)).isEqualTo(7));
     }
 
     @Test

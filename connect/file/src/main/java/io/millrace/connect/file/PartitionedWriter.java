@@ -44,9 +44,10 @@ final class PartitionedWriter implements SinkWriter {
     static SortedMap<String, List<byte[]>> byDirectory(List<StagedOutput> staged) {
         SortedMap<String, List<byte[]>> lines = new TreeMap<>();
         for (StagedOutput output : staged) {
-            ((Lines) output).byDirectory().forEach((directory, bytes) -> lines.computeIfAbsent(
-                            directory, key -> new ArrayList<>())
-                    .add(bytes));
+            ((Lines) output)
+                    .byDirectory()
+                    .forEach((directory, bytes) -> lines.computeIfAbsent(directory, key -> new ArrayList<>())
+                            .add(bytes));
         }
         return lines;
     }

@@ -293,8 +293,9 @@ class FileConnectorTest {
         Map<String, String> unknown = new HashMap<>(options("csv"));
         unknown.put("csv.feild-delimiter", ";");
         assertThatThrownBy(() -> registry.createSource(RecordedSplits.all(TYPE, unknown)))
-                .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.hint())
-                        .isEqualTo("Did you mean 'csv.field-delimiter'?"));
+                .isInstanceOfSatisfying(
+                        MillraceException.class,
+                        e -> assertThat(e.hint()).isEqualTo("Did you mean 'csv.field-delimiter'?"));
     }
 
     private SinkRequest sinkRequest(Map<String, String> options, Set<RowKind> kinds) {

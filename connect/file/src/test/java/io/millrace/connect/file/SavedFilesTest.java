@@ -272,12 +272,11 @@ class SavedFilesTest {
 
     private static byte[] compressed(String kind, byte[] text) throws IOException, CompressorException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        OutputStream out =
-                switch (kind) {
-                    case "gz" -> new GZIPOutputStream(bytes);
-                    case "deflate" -> new java.util.zip.DeflaterOutputStream(bytes);
-                    default -> new CompressorStreamFactory().createCompressorOutputStream(kind, bytes);
-                };
+        OutputStream out = switch (kind) {
+            case "gz" -> new GZIPOutputStream(bytes);
+            case "deflate" -> new java.util.zip.DeflaterOutputStream(bytes);
+            default -> new CompressorStreamFactory().createCompressorOutputStream(kind, bytes);
+        };
         try (out) {
             out.write(text);
         }

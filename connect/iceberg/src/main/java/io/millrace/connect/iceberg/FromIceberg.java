@@ -38,39 +38,38 @@ interface FromIceberg {
     static FromIceberg of(String column, Type from, LogicalType to) {
         Type.TypeID id = from.typeId();
         boolean isWhole = id == Type.TypeID.INTEGER || id == Type.TypeID.LONG;
-        FromIceberg found =
-                switch (to.getTypeRoot()) {
-                    case BOOLEAN -> id == Type.TypeID.BOOLEAN ? value -> value : null;
-                    case TINYINT -> isWhole ? value -> (byte) narrow(value, Byte.MIN_VALUE, Byte.MAX_VALUE) : null;
-                    case SMALLINT -> isWhole ? value -> (short) narrow(value, Short.MIN_VALUE, Short.MAX_VALUE) : null;
-                    case INTEGER -> isWhole ? value -> Math.toIntExact(((Number) value).longValue()) : null;
-                    case BIGINT -> isWhole ? value -> ((Number) value).longValue() : null;
-                    case FLOAT -> id == Type.TypeID.FLOAT ? value -> value : null;
-                    case DOUBLE ->
-                        id == Type.TypeID.DOUBLE
-                                ? value -> value
-                                : id == Type.TypeID.FLOAT ? value -> Double.parseDouble(value.toString()) : null;
-                    case DECIMAL -> id == Type.TypeID.DECIMAL ? decimal((DecimalType) to) : null;
-                    case CHAR, VARCHAR ->
-                        id == Type.TypeID.STRING || id == Type.TypeID.UUID
-                                ? value -> StringData.fromString(value.toString())
-                                : null;
-                    case BINARY, VARBINARY ->
-                        id == Type.TypeID.BINARY || id == Type.TypeID.FIXED
-                                ? value -> bytes((ByteBuffer) value)
-                                : id == Type.TypeID.UUID ? value -> bytes((UUID) value) : null;
-                    case DATE -> id == Type.TypeID.DATE ? value -> value : null;
-                    case TIME_WITHOUT_TIME_ZONE ->
-                        id == Type.TypeID.TIME ? value -> (int) (((Number) value).longValue() / 1_000) : null;
-                    case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                        from instanceof Types.TimestampType time && root(time) == to.getTypeRoot()
-                                ? value -> timestamp(((Number) value).longValue())
-                                : null;
-                    case ARRAY -> from instanceof Types.ListType list ? list(column, list, (ArrayType) to) : null;
-                    case MAP -> from instanceof Types.MapType map ? map(column, map, (MapType) to) : null;
-                    case ROW -> from instanceof Types.StructType struct ? row(column, struct, (RowType) to) : null;
-                    default -> null;
-                };
+        FromIceberg found = switch (to.getTypeRoot()) {
+            case BOOLEAN -> id == Type.TypeID.BOOLEAN ? value -> value : null;
+            case TINYINT -> isWhole ? value -> (byte) narrow(value, Byte.MIN_VALUE, Byte.MAX_VALUE) : null;
+            case SMALLINT -> isWhole ? value -> (short) narrow(value, Short.MIN_VALUE, Short.MAX_VALUE) : null;
+            case INTEGER -> isWhole ? value -> Math.toIntExact(((Number) value).longValue()) : null;
+            case BIGINT -> isWhole ? value -> ((Number) value).longValue() : null;
+            case FLOAT -> id == Type.TypeID.FLOAT ? value -> value : null;
+            case DOUBLE ->
+                id == Type.TypeID.DOUBLE
+                        ? value -> value
+                        : id == Type.TypeID.FLOAT ? value -> Double.parseDouble(value.toString()) : null;
+            case DECIMAL -> id == Type.TypeID.DECIMAL ? decimal((DecimalType) to) : null;
+            case CHAR, VARCHAR ->
+                id == Type.TypeID.STRING || id == Type.TypeID.UUID
+                        ? value -> StringData.fromString(value.toString())
+                        : null;
+            case BINARY, VARBINARY ->
+                id == Type.TypeID.BINARY || id == Type.TypeID.FIXED
+                        ? value -> bytes((ByteBuffer) value)
+                        : id == Type.TypeID.UUID ? value -> bytes((UUID) value) : null;
+            case DATE -> id == Type.TypeID.DATE ? value -> value : null;
+            case TIME_WITHOUT_TIME_ZONE ->
+                id == Type.TypeID.TIME ? value -> (int) (((Number) value).longValue() / 1_000) : null;
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
+                from instanceof Types.TimestampType time && root(time) == to.getTypeRoot()
+                        ? value -> timestamp(((Number) value).longValue())
+                        : null;
+            case ARRAY -> from instanceof Types.ListType list ? list(column, list, (ArrayType) to) : null;
+            case MAP -> from instanceof Types.MapType map ? map(column, map, (MapType) to) : null;
+            case ROW -> from instanceof Types.StructType struct ? row(column, struct, (RowType) to) : null;
+            default -> null;
+        };
         if (found == null) {
             throw IcebergTypes.differs(column, from, to);
         }

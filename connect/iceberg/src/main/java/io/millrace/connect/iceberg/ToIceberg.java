@@ -48,44 +48,37 @@ interface ToIceberg {
         LogicalTypeRoot root = from.getTypeRoot();
         Set<LogicalTypeRoot> integers =
                 Set.of(LogicalTypeRoot.TINYINT, LogicalTypeRoot.SMALLINT, LogicalTypeRoot.INTEGER);
-        ToIceberg found =
-                switch (to.typeId()) {
-                    case BOOLEAN -> root == LogicalTypeRoot.BOOLEAN ? value -> value : null;
-                    case INTEGER -> integers.contains(root) ? value -> ((Number) value).intValue() : null;
-                    case LONG ->
-                        root == LogicalTypeRoot.BIGINT || integers.contains(root)
-                                ? value -> ((Number) value).longValue()
-                                : null;
-                    case FLOAT -> root == LogicalTypeRoot.FLOAT ? value -> value : null;
-                    case DOUBLE ->
-                        root == LogicalTypeRoot.DOUBLE || root == LogicalTypeRoot.FLOAT
-                                ? value -> ((Number) value).doubleValue()
-                                : null;
-                    case DECIMAL -> decimal(from, (Types.DecimalType) to);
-                    case STRING ->
-                        root == LogicalTypeRoot.CHAR || root == LogicalTypeRoot.VARCHAR
-                                ? value -> new Utf8(((StringData) value).toBytes())
-                                : null;
-                    case BINARY ->
-                        root == LogicalTypeRoot.BINARY || root == LogicalTypeRoot.VARBINARY
-                                ? value -> ByteBuffer.wrap((byte[]) value)
-                                : null;
-                    case DATE -> root == LogicalTypeRoot.DATE ? value -> value : null;
-                    case TIME ->
-                        root == LogicalTypeRoot.TIME_WITHOUT_TIME_ZONE
-                                ? value -> ((Number) value).longValue() * 1_000
-                                : null;
-                    case TIMESTAMP ->
-                        root == FromIceberg.root((Types.TimestampType) to)
-                                ? value -> micros((TimestampData) value)
-                                : null;
-                    case LIST ->
-                        root == LogicalTypeRoot.ARRAY ? list(column, (ArrayType) from, (Types.ListType) to) : null;
-                    case MAP -> root == LogicalTypeRoot.MAP ? map(column, (MapType) from, (Types.MapType) to) : null;
-                    case STRUCT ->
-                        root == LogicalTypeRoot.ROW ? row(column, (RowType) from, (Types.StructType) to) : null;
-                    default -> null;
-                };
+        ToIceberg found = switch (to.typeId()) {
+            case BOOLEAN -> root == LogicalTypeRoot.BOOLEAN ? value -> value : null;
+            case INTEGER -> integers.contains(root) ? value -> ((Number) value).intValue() : null;
+            case LONG ->
+                root == LogicalTypeRoot.BIGINT || integers.contains(root)
+                        ? value -> ((Number) value).longValue()
+                        : null;
+            case FLOAT -> root == LogicalTypeRoot.FLOAT ? value -> value : null;
+            case DOUBLE ->
+                root == LogicalTypeRoot.DOUBLE || root == LogicalTypeRoot.FLOAT
+                        ? value -> ((Number) value).doubleValue()
+                        : null;
+            case DECIMAL -> decimal(from, (Types.DecimalType) to);
+            case STRING ->
+                root == LogicalTypeRoot.CHAR || root == LogicalTypeRoot.VARCHAR
+                        ? value -> new Utf8(((StringData) value).toBytes())
+                        : null;
+            case BINARY ->
+                root == LogicalTypeRoot.BINARY || root == LogicalTypeRoot.VARBINARY
+                        ? value -> ByteBuffer.wrap((byte[]) value)
+                        : null;
+            case DATE -> root == LogicalTypeRoot.DATE ? value -> value : null;
+            case TIME ->
+                root == LogicalTypeRoot.TIME_WITHOUT_TIME_ZONE ? value -> ((Number) value).longValue() * 1_000 : null;
+            case TIMESTAMP ->
+                root == FromIceberg.root((Types.TimestampType) to) ? value -> micros((TimestampData) value) : null;
+            case LIST -> root == LogicalTypeRoot.ARRAY ? list(column, (ArrayType) from, (Types.ListType) to) : null;
+            case MAP -> root == LogicalTypeRoot.MAP ? map(column, (MapType) from, (Types.MapType) to) : null;
+            case STRUCT -> root == LogicalTypeRoot.ROW ? row(column, (RowType) from, (Types.StructType) to) : null;
+            default -> null;
+        };
         if (found == null) {
             throw IcebergTypes.differs(column, to, from);
         }

@@ -166,8 +166,9 @@ final class EpochWriter implements AutoCloseable {
         private TransactionWriter plan() {
             batches.clear();
             for (Epoch epoch : epochs) {
-                epoch.batches().forEach((table, more) -> batches.computeIfAbsent(table, first -> new ArrayList<>())
-                        .addAll(more));
+                epoch.batches()
+                        .forEach((table, more) -> batches.computeIfAbsent(table, first -> new ArrayList<>())
+                                .addAll(more));
             }
             return new TransactionWriter(tables, batches);
         }

@@ -78,8 +78,9 @@ class JdbcTransactionTest {
                     + " WHILE NOT EXISTS (TABLE gate) LOOP PERFORM pg_sleep(0.02); END LOOP; RETURN NEW; END$$;"
                     + "CREATE TRIGGER gate BEFORE INSERT ON early FOR EACH ROW EXECUTE FUNCTION pass_gate()");
             tables.write("early", row(1), row(2)).endEpoch();
-            Await.until("it is written", () -> POSTGRES.execute("SELECT is_called FROM arrivals")
-                    .equals("t"));
+            Await.until(
+                    "it is written",
+                    () -> POSTGRES.execute("SELECT is_called FROM arrivals").equals("t"));
             tables.write("late", row(1)).endEpoch();
             POSTGRES.execute("INSERT INTO gate VALUES (1)");
             assertThat(tables.commit()).singleElement().asString().contains("(id)=(2) is not present");

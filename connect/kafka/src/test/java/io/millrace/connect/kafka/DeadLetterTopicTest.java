@@ -76,8 +76,9 @@ class DeadLetterTopicTest {
                         "letters",
                         "shop")) {
             assertThatThrownBy(() -> letters.accept(List.of(new DeadLetter(new byte[1], "orders", 0, 1, 1, "bad"))))
-                    .isInstanceOfSatisfying(MillraceException.class, failure -> assertThat(failure.code())
-                            .isEqualTo(ErrorCode.UNAVAILABLE))
+                    .isInstanceOfSatisfying(
+                            MillraceException.class,
+                            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE))
                     .hasMessageContaining("Kafka at " + nobody.address() + " has not answered for");
         }
     }

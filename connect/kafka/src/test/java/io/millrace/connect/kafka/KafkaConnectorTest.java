@@ -192,8 +192,9 @@ class KafkaConnectorTest {
     void primaryKeysBelongToUpsertTables() {
         TableDefinition keyed = new TableDefinition("i", "orders", TYPE, List.of("id"), List.of(), EVENTS.options());
         assertThatThrownBy(() -> KafkaConnector.ofEvents().createSource(all(keyed)))
-                .isInstanceOfSatisfying(MillraceException.class, failure -> assertThat(failure.hint())
-                        .isEqualTo("Use connector 'upsert-kafka'."));
+                .isInstanceOfSatisfying(
+                        MillraceException.class,
+                        failure -> assertThat(failure.hint()).isEqualTo("Use connector 'upsert-kafka'."));
         TableDefinition keyless = new TableDefinition("i", "orders", TYPE, List.of(), List.of(), UPSERTS.options());
         assertThatThrownBy(() -> KafkaConnector.ofUpserts().createSource(all(keyless)))
                 .hasMessageContaining("needs a primary key");

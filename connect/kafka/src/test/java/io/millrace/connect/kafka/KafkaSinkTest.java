@@ -281,8 +281,10 @@ class KafkaSinkTest {
     @Test
     void aQueryThatChangesRowsNeedsAnUpsertTopic() {
         assertThatThrownBy(() -> sink(events("t"), UPSERTS))
-                .isInstanceOfSatisfying(MillraceException.class, failure -> assertThat(failure.hint())
-                        .isEqualTo("Use connector 'upsert-kafka' with a primary key."));
+                .isInstanceOfSatisfying(
+                        MillraceException.class,
+                        failure -> assertThat(failure.hint())
+                                .isEqualTo("Use connector 'upsert-kafka' with a primary key."));
     }
 
     @Test
@@ -368,8 +370,9 @@ class KafkaSinkTest {
                 writer.write(batch(TYPE, row(RowKind.INSERT, 2, "b")));
                 List<StagedOutput> staged = List.of(writer.stage());
                 assertThatThrownBy(() -> deliver(sink, 2, staged))
-                        .isInstanceOfSatisfying(MillraceException.class, failure -> assertThat(failure.code())
-                                .isEqualTo(ErrorCode.UNAVAILABLE))
+                        .isInstanceOfSatisfying(
+                                MillraceException.class,
+                                failure -> assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE))
                         .hasMessageContaining("Kafka at " + doomed.bootstrapServers());
             }
         } finally {

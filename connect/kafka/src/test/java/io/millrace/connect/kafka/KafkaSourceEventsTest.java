@@ -85,8 +85,9 @@ class KafkaSourceEventsTest extends KafkaSourceCase {
         try (Run run = new Run(source, request.producedType(), Map.of())) {
             run.awaitEnd();
             assertThat(run.rows()).isEmpty();
-            assertThat(run.deadLetters()).singleElement().matches(letter -> letter.reason()
-                    .contains("one partition"));
+            assertThat(run.deadLetters())
+                    .singleElement()
+                    .matches(letter -> letter.reason().contains("one partition"));
         }
     }
 

@@ -55,8 +55,9 @@ class KafkaSourceTest extends KafkaSourceCase {
             assertThat(run.opened()).containsExactlyInAnyOrder(topic + "-0", topic + "-1");
             assertThat(run.finished()).containsExactlyInAnyOrder(topic + "-0", topic + "-1");
             assertThat(run.positions()).containsEntry(topic + "-0", 1L).containsEntry(topic + "-1", 2L);
-            assertThat(run.batches()).allSatisfy(batch -> assertThat(batch.firstTimestampMillis())
-                    .isPositive());
+            assertThat(run.batches())
+                    .allSatisfy(
+                            batch -> assertThat(batch.firstTimestampMillis()).isPositive());
         }
     }
 

@@ -321,9 +321,10 @@ class LogFetcherTest {
                 for (long offset : List.of(1L, 4L)) {
                     seek(fetcher, partition, offset);
                     assertThatThrownBy(() -> fetcher.poll(Await.LIMIT))
-                            .isInstanceOfSatisfying(OffsetOutOfRangeException.class, failure -> assertThat(
-                                            failure.offsetOutOfRangePartitions())
-                                    .isEqualTo(Map.of(partition, offset)));
+                            .isInstanceOfSatisfying(
+                                    OffsetOutOfRangeException.class,
+                                    failure -> assertThat(failure.offsetOutOfRangePartitions())
+                                            .isEqualTo(Map.of(partition, offset)));
                 }
             }
         }

@@ -213,19 +213,17 @@ class KinesisFeedTest {
 
         @Override
         public GetShardIteratorResponse getShardIterator(GetShardIteratorRequest request) {
-            long from =
-                    switch (request.shardIteratorType()) {
-                        case LATEST -> sequenceNumber;
-                        case AFTER_SEQUENCE_NUMBER -> {
-                            long after = Long.parseLong(request.startingSequenceNumber());
-                            assertThat(records.get(Integer.parseInt(request.shardId())))
-                                    .as("the shard of that sequence number")
-                                    .anyMatch(
-                                            record -> record.sequenceNumber().equals(request.startingSequenceNumber()));
-                            yield after + 1;
-                        }
-                        default -> 0;
-                    };
+            long from = switch (request.shardIteratorType()) {
+                case LATEST -> sequenceNumber;
+                case AFTER_SEQUENCE_NUMBER -> {
+                    long after = Long.parseLong(request.startingSequenceNumber());
+                    assertThat(records.get(Integer.parseInt(request.shardId())))
+                            .as("the shard of that sequence number")
+                            .anyMatch(record -> record.sequenceNumber().equals(request.startingSequenceNumber()));
+                    yield after + 1;
+                }
+                default -> 0;
+            };
             return GetShardIteratorResponse.builder()
                     .shardIterator(request.shardId() + " " + from)
                     .build();

@@ -66,12 +66,11 @@ record BrokerOptions(
 
     static BrokerOptions read(TableOptions options) {
         URI url = url(options);
-        boolean isEncrypted =
-                switch (String.valueOf(url.getScheme())) {
-                    case "mqtt", "tcp" -> false;
-                    case "mqtts", "ssl", "tls" -> true;
-                    default -> throw noAddress(options);
-                };
+        boolean isEncrypted = switch (String.valueOf(url.getScheme())) {
+            case "mqtt", "tcp" -> false;
+            case "mqtts", "ssl", "tls" -> true;
+            default -> throw noAddress(options);
+        };
         String version = options.get(VERSION);
         if (!version.equals("5") && !version.equals("3.1.1")) {
             throw options.wrong("'version' is '" + version + "'", "It can be 5 or 3.1.1.");

@@ -64,10 +64,11 @@ final class Mqtt3Connection extends BrokerConnection {
     @Override
     CompletableFuture<?> subscribe(List<String> filters) {
         return client.subscribe(Mqtt3Subscribe.builder()
-                .addSubscriptions(filters.stream().map(filter -> Mqtt3Subscription.builder()
-                        .topicFilter(filter)
-                        .qos(qos)
-                        .build()))
+                .addSubscriptions(filters.stream()
+                        .map(filter -> Mqtt3Subscription.builder()
+                                .topicFilter(filter)
+                                .qos(qos)
+                                .build()))
                 .build());
     }
 

@@ -82,10 +82,11 @@ final class Mqtt5Connection extends BrokerConnection {
     @Override
     CompletableFuture<?> subscribe(List<String> filters) {
         return client.subscribe(Mqtt5Subscribe.builder()
-                .addSubscriptions(filters.stream().map(filter -> Mqtt5Subscription.builder()
-                        .topicFilter(filter)
-                        .qos(qos)
-                        .build()))
+                .addSubscriptions(filters.stream()
+                        .map(filter -> Mqtt5Subscription.builder()
+                                .topicFilter(filter)
+                                .qos(qos)
+                                .build()))
                 .build());
     }
 

@@ -95,8 +95,9 @@ public final class MqttConnector extends FedConnector {
     @Override
     protected boolean overlaps(TableOptions one, TableOptions other) {
         return identity(one).server().equals(identity(other).server())
-                && one.get(TOPIC).stream().anyMatch(first -> other.get(TOPIC).stream()
-                        .anyMatch(second -> mayMatchSameTopic(levels(first), levels(second))));
+                && one.get(TOPIC).stream()
+                        .anyMatch(first -> other.get(TOPIC).stream()
+                                .anyMatch(second -> mayMatchSameTopic(levels(first), levels(second))));
     }
 
     private static List<String> levels(String filter) {

@@ -283,8 +283,10 @@ class MqttConnectorTest {
             assertThat(sink.waitingFor()).startsWith("the MQTT broker at 127.0.0.1:" + broker.port());
             broker.start();
             written.get();
-            assertThat(sink.takeRefused()).singleElement().satisfies(letter -> assertThat(letter.reason())
-                    .isEqualTo("column 'text' cannot be in a topic: 'a/+'"));
+            assertThat(sink.takeRefused())
+                    .singleElement()
+                    .satisfies(letter ->
+                            assertThat(letter.reason()).isEqualTo("column 'text' cannot be in a topic: 'a/+'"));
             Await.until("the reader is back", () -> {
                 write(sink, 3, row(RowKind.INSERT, 4, "after"));
                 Thread.sleep(50);
@@ -377,8 +379,9 @@ class MqttConnectorTest {
             options.put("password", "wrong");
             try (Sink sink = sink(options)) {
                 assertThatThrownBy(sink::open)
-                        .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.code())
-                                .isEqualTo(ErrorCode.OPTION))
+                        .isInstanceOfSatisfying(
+                                MillraceException.class,
+                                e -> assertThat(e.code()).isEqualTo(ErrorCode.OPTION))
                         .hasMessageContaining("refuses the connection: NOT_AUTHORIZED");
             }
             try (ReadTable table = ReadTable.start("guarded", options)) {

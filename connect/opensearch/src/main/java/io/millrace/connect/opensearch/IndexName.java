@@ -143,12 +143,11 @@ final class IndexName {
 
     /** An empty one stands for that of Flink, without its zone: names have no capital letters. */
     private static DateTimeFormatter format(TableOptions options, @Nullable String pattern, LogicalTypeRoot type) {
-        String usual =
-                switch (type) {
-                    case DATE -> "yyyy_MM_dd";
-                    case TIME_WITHOUT_TIME_ZONE -> "HH_mm_ss";
-                    default -> "yyyy_MM_dd_HH_mm_ss";
-                };
+        String usual = switch (type) {
+            case DATE -> "yyyy_MM_dd";
+            case TIME_WITHOUT_TIME_ZONE -> "HH_mm_ss";
+            default -> "yyyy_MM_dd_HH_mm_ss";
+        };
         String given = pattern == null || pattern.isBlank() ? usual : pattern;
         try {
             DateTimeFormatter format = DateTimeFormatter.ofPattern(given);

@@ -246,9 +246,10 @@ abstract class SearchSinkChecks extends KeyedSinkContract implements KillContrac
 
     @Override
     public Log createLog(Path temporary) {
-        return new Log(optionsOf("log"), true, () -> documents("log").stream()
-                .map(JsonNode::toString)
-                .toList());
+        return new Log(
+                optionsOf("log"),
+                true,
+                () -> documents("log").stream().map(JsonNode::toString).toList());
     }
 
     @Override

@@ -29,36 +29,34 @@ final class ConnectSchemas {
     }
 
     private static SchemaBuilder builder(LogicalType type, String column, TableOptions options) {
-        SchemaBuilder builder =
-                switch (type.getTypeRoot()) {
-                    case BOOLEAN -> SchemaBuilder.bool();
-                    case TINYINT -> SchemaBuilder.int8();
-                    case SMALLINT -> SchemaBuilder.int16();
-                    case INTEGER -> SchemaBuilder.int32();
-                    case BIGINT -> SchemaBuilder.int64();
-                    case FLOAT -> SchemaBuilder.float32();
-                    case DOUBLE -> SchemaBuilder.float64();
-                    case CHAR, VARCHAR -> SchemaBuilder.string();
-                    case BINARY, VARBINARY -> SchemaBuilder.bytes();
-                    case DECIMAL -> Decimal.builder(((DecimalType) type).getScale());
-                    case DATE -> Date.builder();
-                    case TIME_WITHOUT_TIME_ZONE -> Time.builder();
-                    case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> Timestamp.builder();
-                    case ARRAY ->
-                        SchemaBuilder.array(builder(((ArrayType) type).getElementType(), column, options)
+        SchemaBuilder builder = switch (type.getTypeRoot()) {
+            case BOOLEAN -> SchemaBuilder.bool();
+            case TINYINT -> SchemaBuilder.int8();
+            case SMALLINT -> SchemaBuilder.int16();
+            case INTEGER -> SchemaBuilder.int32();
+            case BIGINT -> SchemaBuilder.int64();
+            case FLOAT -> SchemaBuilder.float32();
+            case DOUBLE -> SchemaBuilder.float64();
+            case CHAR, VARCHAR -> SchemaBuilder.string();
+            case BINARY, VARBINARY -> SchemaBuilder.bytes();
+            case DECIMAL -> Decimal.builder(((DecimalType) type).getScale());
+            case DATE -> Date.builder();
+            case TIME_WITHOUT_TIME_ZONE -> Time.builder();
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> Timestamp.builder();
+            case ARRAY ->
+                SchemaBuilder.array(builder(((ArrayType) type).getElementType(), column, options)
+                        .build());
+            case MAP ->
+                SchemaBuilder.map(
+                        builder(((MapType) type).getKeyType(), column, options).build(),
+                        builder(((MapType) type).getValueType(), column, options)
                                 .build());
-                    case MAP ->
-                        SchemaBuilder.map(
-                                builder(((MapType) type).getKeyType(), column, options)
-                                        .build(),
-                                builder(((MapType) type).getValueType(), column, options)
-                                        .build());
-                    case ROW -> struct((RowType) type, column, options);
-                    default ->
-                        throw options.wrong(
-                                "Kafka Connect has no type for column '" + column + "', which is " + type,
-                                "Cast it, for example to STRING.");
-                };
+            case ROW -> struct((RowType) type, column, options);
+            default ->
+                throw options.wrong(
+                        "Kafka Connect has no type for column '" + column + "', which is " + type,
+                        "Cast it, for example to STRING.");
+        };
         return type.isNullable() ? builder.optional() : builder;
     }
 

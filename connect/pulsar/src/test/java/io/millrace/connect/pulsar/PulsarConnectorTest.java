@@ -319,10 +319,12 @@ class PulsarConnectorTest extends SourceContract implements KillContract {
         append("prices", List.of(amounts(1, 1, 2), amounts(10, 10)));
         for (String partition : List.of("prices-partition-0", "prices-partition-1")) {
             PulsarBroker.admin("PUT", partition + "/compaction");
-            Await.until("it is compacted", () -> PulsarBroker.admin("GET", partition + "/compaction")
-                    .path("status")
-                    .asText()
-                    .equals("SUCCESS"));
+            Await.until(
+                    "it is compacted",
+                    () -> PulsarBroker.admin("GET", partition + "/compaction")
+                            .path("status")
+                            .asText()
+                            .equals("SUCCESS"));
         }
         deleteLedgers("prices-partition-0");
 

@@ -138,8 +138,10 @@ class RedisTableTest {
         try (TestRedis node =
                 TestRedis.start("--cluster-enabled", "yes", "--cluster-port", busPort, "--requirepass", "secret")) {
             node.ask("-a", "secret", "--no-auth-warning", "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
-            Await.until("the cluster works", () -> node.ask("-a", "secret", "--no-auth-warning", "CLUSTER", "INFO")
-                    .contains("cluster_state:ok"));
+            Await.until(
+                    "the cluster works",
+                    () -> node.ask("-a", "secret", "--no-auth-warning", "CLUSTER", "INFO")
+                            .contains("cluster_state:ok"));
             String with = " WITH ('connector' = 'redis', 'cluster-nodes' = '127.0.0.1:" + node.port()
                     + "', 'password' = 'secret', 'value.type' = 'string', 'key' = 'TABLE:{n}');\n";
             SqlRun run = SqlRun.toEnd(

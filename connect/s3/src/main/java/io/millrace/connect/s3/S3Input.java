@@ -57,13 +57,15 @@ final class S3Input implements SeekableByteChannel {
         ResponseInputStream<GetObjectResponse> opened = stream;
         if (opened == null) {
             S3FileSystem bucket = path.getFileSystem();
-            opened = S3FileSystem.ask(path, () -> bucket.client()
-                    .getObject(
-                            request -> request.bucket(bucket.name())
-                                    .key(path.key())
-                                    .ifMatch(attributes.version())
-                                    .range("bytes=" + position + "-"),
-                            ResponseTransformer.toInputStream()));
+            opened = S3FileSystem.ask(
+                    path,
+                    () -> bucket.client()
+                            .getObject(
+                                    request -> request.bucket(bucket.name())
+                                            .key(path.key())
+                                            .ifMatch(attributes.version())
+                                            .range("bytes=" + position + "-"),
+                                    ResponseTransformer.toInputStream()));
             stream = opened;
         }
         return opened;

@@ -99,8 +99,8 @@ final class Export {
         for (ReservedTopic topic : topics) {
             topic.export().finish();
         }
-        commits.forEach(
-                commit -> commit.markers().forEach(marker -> markers.put(ByteBuffer.wrap(marker.key()), marker)));
+        commits.forEach(commit ->
+                commit.markers().forEach(marker -> markers.put(ByteBuffer.wrap(marker.key()), marker)));
         for (Commit commit : commits) {
             FileAppend records = commit.inputs().records();
             if (records != null) {
@@ -112,8 +112,8 @@ final class Export {
 
     private static boolean isWorthCoalescing(List<Commit> commits) {
         Map<LoggedTable, Long> rows = new HashMap<>();
-        commits.forEach(
-                commit -> commit.chunks().forEach(chunk -> rows.merge(chunk.table(), (long) chunk.rows(), Long::sum)));
+        commits.forEach(commit ->
+                commit.chunks().forEach(chunk -> rows.merge(chunk.table(), (long) chunk.rows(), Long::sum)));
         return rows.entrySet().stream()
                 .anyMatch(table -> table.getValue() >= MIN_COALESCED_ROWS
                         && Coalescing.appliesTo(table.getKey().layout()));

@@ -88,8 +88,9 @@ final class Recovery {
     private static boolean isAnyTopicAhead(List<Commit> commits) {
         Map<ReservedTopic, Chunk> last = new HashMap<>();
         commits.forEach(commit -> commit.chunks().forEach(chunk -> last.put(chunk.topic(), chunk)));
-        return last.values().stream().anyMatch(chunk -> IntStream.range(0, chunk.partitionCount())
-                .anyMatch(number -> chunk.topic().committedEnds()[number] > chunk.end(number)));
+        return last.values().stream()
+                .anyMatch(chunk -> IntStream.range(0, chunk.partitionCount())
+                        .anyMatch(number -> chunk.topic().committedEnds()[number] > chunk.end(number)));
     }
 
     /** Each writer's commits before the first one that has read lost events, or rows of a dropped commit. */

@@ -105,9 +105,15 @@ public final class ServedConnector implements KafkaBackedConnector {
         RowType physical = new RowType(type.getFields()
                 .subList(0, type.getFieldCount() - request.metadataKeys().size()));
         return new ServedSink(
-                sink, properties, new ServedRecords(kafka, topic.name(), type, physical.getFieldCount(), () -> decoders(
-                                asKafkaTable(table, topic.name()), physical)
-                        .get()));
+                sink,
+                properties,
+                new ServedRecords(
+                        kafka,
+                        topic.name(),
+                        type,
+                        physical.getFieldCount(),
+                        () -> decoders(asKafkaTable(table, topic.name()), physical)
+                                .get()));
     }
 
     private static Supplier<Decoder> decoders(TableDefinition kafka, RowType type) {

@@ -167,16 +167,18 @@ class ServedConnectorTest {
     void changesNeedAKey() {
         SinkRequest request = new SinkRequest(served("changes", List.of()), TYPE, List.of(), UPSERTS);
         assertThatThrownBy(() -> new ServedConnector().createSink(request))
-                .isInstanceOfSatisfying(MillraceException.class, failure -> assertThat(failure.hint())
-                        .contains("PRIMARY KEY"));
+                .isInstanceOfSatisfying(
+                        MillraceException.class,
+                        failure -> assertThat(failure.hint()).contains("PRIMARY KEY"));
     }
 
     @Test
     void optionsAreItsOwn() {
         assertThatThrownBy(() ->
                         new ServedConnector().createSource(all(served("t", List.of("country"), "partition", "2"))))
-                .isInstanceOfSatisfying(MillraceException.class, failure -> assertThat(failure.hint())
-                        .isEqualTo("Did you mean 'partitions'?"));
+                .isInstanceOfSatisfying(
+                        MillraceException.class,
+                        failure -> assertThat(failure.hint()).isEqualTo("Did you mean 'partitions'?"));
         assertThatThrownBy(() ->
                         new ServedConnector().createSource(all(served("t", List.of("country"), "alert", "maybe"))))
                 .hasMessageContaining("'alert' has an invalid value 'maybe'");

@@ -152,8 +152,11 @@ abstract class TableBackendContract {
     PolledFetcher reader(int partitions) throws Exception {
         PolledFetcher reader = fromStart(newFetcher(), partitions);
         reader.follow(true);
-        Await.until("the reader knows the ends", () -> IntStream.range(0, partitions)
-                .allMatch(each -> reader.lagOf(new TopicPartition(topic, each)).getAsLong() == 0));
+        Await.until(
+                "the reader knows the ends",
+                () -> IntStream.range(0, partitions)
+                        .allMatch(each ->
+                                reader.lagOf(new TopicPartition(topic, each)).getAsLong() == 0));
         return reader;
     }
 

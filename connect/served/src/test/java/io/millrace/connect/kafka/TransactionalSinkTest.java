@@ -208,8 +208,9 @@ class TransactionalSinkTest {
             assertThatThrownBy(() -> commit(older, 2, "of the older").get())
                     .isInstanceOf(ExecutionException.class)
                     .cause()
-                    .isInstanceOfSatisfying(MillraceException.class, failure -> assertThat(failure.code())
-                            .isEqualTo(ErrorCode.IN_USE))
+                    .isInstanceOfSatisfying(
+                            MillraceException.class,
+                            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.IN_USE))
                     .hasMessageContaining("another process has taken over writing to this table");
             commit(newer, 2, "b").get();
             assertThat(names(broker, topic)).containsExactly("a", "b");
@@ -252,8 +253,9 @@ class TransactionalSinkTest {
                 second.advanceTime(0, 0);
                 CompletableFuture.allOf(ofFirst, ofSecond).get();
                 assertThat(first.takeRefused()).isEmpty();
-                assertThat(second.takeRefused()).singleElement().satisfies(letter -> assertThat(letter.reason())
-                        .contains("refuses the row"));
+                assertThat(second.takeRefused())
+                        .singleElement()
+                        .satisfies(letter -> assertThat(letter.reason()).contains("refuses the row"));
                 if (run == 0) {
                     commit(second, 2, "c").get();
                     commit(first, 3, "d").get();

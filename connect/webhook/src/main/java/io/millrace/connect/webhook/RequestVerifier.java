@@ -101,11 +101,13 @@ final class RequestVerifier {
     }
 
     private boolean isSigned(String header, String preamble, byte[] body) {
-        return keys.stream().map(key -> sign(key, preamble, body)).anyMatch(expected -> scheme.signature()
-                .matcher(header)
-                .results()
-                .anyMatch(given ->
-                        MessageDigest.isEqual(expected, decode(given.group(1).strip(), scheme.encoding()))));
+        return keys.stream()
+                .map(key -> sign(key, preamble, body))
+                .anyMatch(expected -> scheme.signature()
+                        .matcher(header)
+                        .results()
+                        .anyMatch(given -> MessageDigest.isEqual(
+                                expected, decode(given.group(1).strip(), scheme.encoding()))));
     }
 
     private static byte[] sign(SecretKeySpec key, String preamble, byte[] body) {

@@ -93,11 +93,13 @@ record SignatureScheme(
                         Pattern.compile("(?:^|,) *v1=([^,]*)"),
                         Encoding.HEX,
                         "{timestamp}.",
-                        new Field("t= in the header Stripe-Signature", (headers, body) -> STRIPE_TIME
-                                .matcher(headers.getOrDefault("stripe-signature", ""))
-                                .results()
-                                .map(found -> found.group(1))
-                                .findFirst()),
+                        new Field(
+                                "t= in the header Stripe-Signature",
+                                (headers, body) -> STRIPE_TIME
+                                        .matcher(headers.getOrDefault("stripe-signature", ""))
+                                        .results()
+                                        .map(found -> found.group(1))
+                                        .findFirst()),
                         Field.json("id"));
             case GITHUB ->
                 new SignatureScheme(

@@ -87,16 +87,15 @@ public final class PartMigration implements StateCopy.Renaming {
     public @Nullable StateOutput part(byte kind, StateInput part) throws IOException {
         StateOutput copy = new StateOutput();
         copy.writeByte(kind);
-        boolean isKept =
-                switch (kind) {
-                    case PartKinds.DATAFLOW -> copyDataflow(part, copy);
-                    case PartKinds.EXCHANGE -> copyExchange(part, copy);
-                    case PartKinds.INSTANCE,
-                            PartKinds.SPILLED_INSTANCE,
-                            PartKinds.COUNTING_INSTANCE,
-                            PartKinds.COUNTING_SPILLED_INSTANCE -> copyInstance(part, copy, kind);
-                    default -> throw new IOException("a part of a kind that this release does not know");
-                };
+        boolean isKept = switch (kind) {
+            case PartKinds.DATAFLOW -> copyDataflow(part, copy);
+            case PartKinds.EXCHANGE -> copyExchange(part, copy);
+            case PartKinds.INSTANCE,
+                    PartKinds.SPILLED_INSTANCE,
+                    PartKinds.COUNTING_INSTANCE,
+                    PartKinds.COUNTING_SPILLED_INSTANCE -> copyInstance(part, copy, kind);
+            default -> throw new IOException("a part of a kind that this release does not know");
+        };
         return isKept ? copy : null;
     }
 

@@ -94,13 +94,12 @@ public final class Stage extends JobTask {
         own.check();
         last = tick;
         slices.values().forEach(slice -> slice.follow(tick));
-        Report.Input taken =
-                switch (tick.kind()) {
-                    case START -> input.probe(slices.values());
-                    case RUN -> runEpoch(tick);
-                    case EXPORT -> export(own);
-                    case DELIVER -> throw new IllegalStateException("a stage takes no part in this round");
-                };
+        Report.Input taken = switch (tick.kind()) {
+            case START -> input.probe(slices.values());
+            case RUN -> runEpoch(tick);
+            case EXPORT -> export(own);
+            case DELIVER -> throw new IllegalStateException("a stage takes no part in this round");
+        };
         Map<Integer, Report.OfPipeline> reports = new HashMap<>();
         slices.forEach((pipeline, slice) -> reports.put(pipeline, slice.report(tick)));
         reports.values().removeIf(Report.OfPipeline.NOTHING::equals);

@@ -95,10 +95,11 @@ public record InputProgress(String lineage, long epoch, Map<String, Frontier> so
 
     /** Whether it has read further than another in a split that both know. Later steps do not count. */
     public boolean isAheadOf(InputProgress other) {
-        return sources.entrySet().stream().anyMatch(source -> source.getValue().positions().entrySet().stream()
-                .anyMatch(split -> other.readerOf(source.getKey(), split.getKey())
-                        .filter(its -> its.positions().getOrDefault(split.getKey(), 0L) < split.getValue())
-                        .isPresent()));
+        return sources.entrySet().stream()
+                .anyMatch(source -> source.getValue().positions().entrySet().stream()
+                        .anyMatch(split -> other.readerOf(source.getKey(), split.getKey())
+                                .filter(its -> its.positions().getOrDefault(split.getKey(), 0L) < split.getValue())
+                                .isPresent()));
     }
 
     /** The lowest position of a split among the sources that read it. */

@@ -107,21 +107,20 @@ final class BacklogFolding {
         double outputPerRow = (double) outputRows / inputRows;
         boolean isOutputLarge = outputRows * SUFFICIENT_FOLDING > inputRows;
         wantsLargerEpochs = isOutputLarge && intervalNanos < MAX_WAIT_NANOS;
-        State next =
-                switch (state) {
-                    case READY ->
-                        inputRows >= BACKLOG_ROWS && isOutputLarge && outputRows != inputRows && tryTakeSlot()
-                                ? State.FOLDING
-                                : State.READY;
-                    case FOLDING -> {
-                        if (inputRows >= TRIAL_GROWTH * firstRows && outputPerRow > USEFUL_SHARE * firstOutputPerRow) {
-                            yield State.SUSPENDED;
-                        }
-                        yield startNanos - sinceNanos < PERIOD_NANOS ? State.FOLDING : State.READY;
-                    }
-                    case ENDING -> State.READY;
-                    case SUSPENDED -> startNanos - sinceNanos < RETRY_NANOS ? State.SUSPENDED : State.READY;
-                };
+        State next = switch (state) {
+            case READY ->
+                inputRows >= BACKLOG_ROWS && isOutputLarge && outputRows != inputRows && tryTakeSlot()
+                        ? State.FOLDING
+                        : State.READY;
+            case FOLDING -> {
+                if (inputRows >= TRIAL_GROWTH * firstRows && outputPerRow > USEFUL_SHARE * firstOutputPerRow) {
+                    yield State.SUSPENDED;
+                }
+                yield startNanos - sinceNanos < PERIOD_NANOS ? State.FOLDING : State.READY;
+            }
+            case ENDING -> State.READY;
+            case SUSPENDED -> startNanos - sinceNanos < RETRY_NANOS ? State.SUSPENDED : State.READY;
+        };
         if (next != state) {
             state = next;
             sinceNanos = startNanos;

@@ -48,9 +48,13 @@ public final class DatabaseSources implements AutoCloseable {
             Set<Integer> timed =
                     all.stream().filter(index -> source(index).holdsVersions()).collect(Collectors.toSet());
             subscriptions.add(log.subscribe(onBoundary, !timed.isEmpty()));
-            inputs.add(new DatabaseInput(log, all, timed, () -> all.stream()
-                    .flatMap(index -> source(index).caveats().stream())
-                    .toList()));
+            inputs.add(new DatabaseInput(
+                    log,
+                    all,
+                    timed,
+                    () -> all.stream()
+                            .flatMap(index -> source(index).caveats().stream())
+                            .toList()));
         }
         return inputs;
     }

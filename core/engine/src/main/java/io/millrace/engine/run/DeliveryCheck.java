@@ -69,8 +69,9 @@ public final class DeliveryCheck {
                 ends.entrySet()
                         .removeIf(end -> end.getValue() < read.positions().getOrDefault(end.getKey(), 0L));
                 Map<String, LastEvent> events = read.only(ends.keySet()).lastEvents();
-                ends.keySet().removeAll(TableCalls.read(node.table(), () -> node.source()
-                        .replaced(events)));
+                ends.keySet()
+                        .removeAll(TableCalls.read(
+                                node.table(), () -> node.source().replaced(events)));
                 intact.addAll(ends.keySet());
             }
         }

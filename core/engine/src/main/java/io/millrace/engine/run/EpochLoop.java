@@ -103,8 +103,10 @@ public final class EpochLoop implements AutoCloseable {
         this.catchUp = new CatchUp(graph, feeds, clock.steadyMillis());
         this.pacing = new SourcePacing(Pacer.OF_PROCESS, graph, settings);
         this.readers = new SourceReaders(graph, feeds, pacing);
-        this.largeSteps = new LargeSteps(feeds, StepAdmission.OF_PROCESS.ticket(name, bytes -> dataflow.stateMemory()
-                .holdInput(bytes, !catchUp.isInSight())));
+        this.largeSteps = new LargeSteps(
+                feeds,
+                StepAdmission.OF_PROCESS.ticket(
+                        name, bytes -> dataflow.stateMemory().holdInput(bytes, !catchUp.isInSight())));
         this.cuts = new OrdinaryCuts(name, graph, feeds, pace, pacing, largeSteps, settings);
         this.counters = new LoopCounters(graph, feeds, committer, dataflow);
         this.loading = new TableLoading(graph, feeds, catchUp);
@@ -202,20 +204,19 @@ public final class EpochLoop implements AutoCloseable {
                 return Scheduler.whenIdle();
             }
         }
-        long nanos =
-                switch (phase) {
-                    case REPLAYING -> {
-                        EpochRecord again = recorded.peek();
-                        yield again == null
-                                        || (largeSteps.admitsReplay(recorded)
-                                                && (again.ranges().isEmpty() || feeds.isReady()))
-                                ? 0
-                                : Scheduler.NEVER;
-                    }
-                    case BOUNDED -> feeds.hasChanged() ? 0 : Scheduler.afterMillis(AlignedCuts.LOOK_MILLIS);
-                    case RUNNING -> cuts.idleNanos();
-                    case FILLING, RELEASING, CORRECTING, REFILLING, WAITING, REPLACING, ENDED, FINISHED, CLOSED -> 0;
-                };
+        long nanos = switch (phase) {
+            case REPLAYING -> {
+                EpochRecord again = recorded.peek();
+                yield again == null
+                                || (largeSteps.admitsReplay(recorded)
+                                        && (again.ranges().isEmpty() || feeds.isReady()))
+                        ? 0
+                        : Scheduler.NEVER;
+            }
+            case BOUNDED -> feeds.hasChanged() ? 0 : Scheduler.afterMillis(AlignedCuts.LOOK_MILLIS);
+            case RUNNING -> cuts.idleNanos();
+            case FILLING, RELEASING, CORRECTING, REFILLING, WAITING, REPLACING, ENDED, FINISHED, CLOSED -> 0;
+        };
         return nanos == 0 ? 0 : Math.min(nanos, untilTimerNanos());
     }
 

@@ -37,8 +37,9 @@ final class RecordedEpochs {
 
     /** It has run. */
     void remove(EpochRecord epoch) {
-        epoch.ranges().forEach(range -> Objects.requireNonNull(ends.get(range.split()))
-                .remove(range.to()));
+        epoch.ranges()
+                .forEach(
+                        range -> Objects.requireNonNull(ends.get(range.split())).remove(range.to()));
     }
 
     /** Where the batch that begins at {@code from} ended, as {@link SplitOutput#endOfBatch} says it. From any thread. */

@@ -39,8 +39,10 @@ final class StepAdmission {
 
     /** Beside two steps of the largest size, a smaller one still fits. */
     static final StepAdmission OF_PROCESS = new StepAdmission(
-            MAX_STEP_BYTES * 5 / 2, maxStepsOfProcess(), System::nanoTime, () -> MemoryBudget.ofProcess()
-                    .isFilledByLoads());
+            MAX_STEP_BYTES * 5 / 2,
+            maxStepsOfProcess(),
+            System::nanoTime,
+            () -> MemoryBudget.ofProcess().isFilledByLoads());
 
     private final long limitBytes;
     private final int maxSteps;

@@ -45,9 +45,10 @@ record Task(List<Instance> instances) implements Runnable {
                 if (graph.level(node.index()) == level) {
                     SortedMap<InstanceId, List<Instance>> byId =
                             byGroup.computeIfAbsent(groups[node.index()], group -> new TreeMap<>());
-                    instancesOf.apply(node.index()).forEach(instance -> byId.computeIfAbsent(
-                                    instance.id(), key -> new ArrayList<>())
-                            .add(instance));
+                    instancesOf
+                            .apply(node.index())
+                            .forEach(instance -> byId.computeIfAbsent(instance.id(), key -> new ArrayList<>())
+                                    .add(instance));
                 }
             }
             List<Task> tasks = new ArrayList<>();

@@ -67,15 +67,20 @@ class TimelineTest {
         // Under steady load, without a moment of rest in which all could meet.
         Map<String, Long> before = Map.copyOf(ends);
         run(8_000, true, false);
-        pipelines.values().forEach(pipeline -> pipeline.included().forEach((source, offset) -> assertThat(offset)
-                .as("%s keeps up with %s", pipeline.name, source)
-                .isGreaterThan((before.get(source) + ends.get(source)) / 2)));
+        pipelines
+                .values()
+                .forEach(pipeline -> pipeline.included()
+                        .forEach((source, offset) -> assertThat(offset)
+                                .as("%s keeps up with %s", pipeline.name, source)
+                                .isGreaterThan((before.get(source) + ends.get(source)) / 2)));
 
         run(6_000, false, false);
         for (Pipeline pipeline : pipelines.values()) {
-            assertThat(pipeline.included()).isNotEmpty().allSatisfy((source, offset) -> assertThat(offset)
-                    .as("%s has all of %s", pipeline.name, source)
-                    .isEqualTo(ends.get(source)));
+            assertThat(pipeline.included())
+                    .isNotEmpty()
+                    .allSatisfy((source, offset) -> assertThat(offset)
+                            .as("%s has all of %s", pipeline.name, source)
+                            .isEqualTo(ends.get(source)));
             assertThat(pipeline.member.isWaiting()).isFalse();
         }
     }

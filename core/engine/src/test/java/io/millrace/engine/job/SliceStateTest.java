@@ -193,12 +193,17 @@ class SliceStateTest {
                         TestGraphs.WORDS,
                         words.mapToObj(word -> TestRow.insert("word " + word, 0L))
                                 .toList()));
-        source.run(epoch, epoch, (level, lane, rows, message) -> tasks.stream()
-                .filter(task -> task.lanes().contains(lane))
-                .forEach(task -> task.slice().receive(lane, ByteBuffer.wrap(Message.rest(message.duplicate())))));
+        source.run(
+                epoch,
+                epoch,
+                (level, lane, rows, message) -> tasks.stream()
+                        .filter(task -> task.lanes().contains(lane))
+                        .forEach(task ->
+                                task.slice().receive(lane, ByteBuffer.wrap(Message.rest(message.duplicate())))));
         for (Task task : tasks) {
-            task.slice().run(epoch, epoch, (level, lane, rows, message) -> {}).forEach(rows -> rows.batches()
-                    .forEach(this::check));
+            task.slice()
+                    .run(epoch, epoch, (level, lane, rows, message) -> {})
+                    .forEach(rows -> rows.batches().forEach(this::check));
         }
     }
 

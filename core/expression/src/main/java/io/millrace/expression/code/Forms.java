@@ -95,17 +95,16 @@ public final class Forms {
     /** Java term of the value as an object, boxed; null for a null. */
     public static String toObject(Code code) {
         String flink = toFlink(code.value(), code.type());
-        String boxed =
-                switch (code.type().getTypeRoot()) {
-                    case BOOLEAN -> "Boolean.valueOf(" + flink + ")";
-                    case TINYINT -> "Byte.valueOf(" + flink + ")";
-                    case SMALLINT -> "Short.valueOf(" + flink + ")";
-                    case INTEGER, DATE, TIME_WITHOUT_TIME_ZONE, INTERVAL_YEAR_MONTH -> "Integer.valueOf(" + flink + ")";
-                    case BIGINT, INTERVAL_DAY_TIME -> "Long.valueOf(" + flink + ")";
-                    case FLOAT -> "Float.valueOf(" + flink + ")";
-                    case DOUBLE -> "Double.valueOf(" + flink + ")";
-                    default -> flink;
-                };
+        String boxed = switch (code.type().getTypeRoot()) {
+            case BOOLEAN -> "Boolean.valueOf(" + flink + ")";
+            case TINYINT -> "Byte.valueOf(" + flink + ")";
+            case SMALLINT -> "Short.valueOf(" + flink + ")";
+            case INTEGER, DATE, TIME_WITHOUT_TIME_ZONE, INTERVAL_YEAR_MONTH -> "Integer.valueOf(" + flink + ")";
+            case BIGINT, INTERVAL_DAY_TIME -> "Long.valueOf(" + flink + ")";
+            case FLOAT -> "Float.valueOf(" + flink + ")";
+            case DOUBLE -> "Double.valueOf(" + flink + ")";
+            default -> flink;
+        };
         if (code.neverNull()) {
             return "((Object) " + boxed + ")";
         }

@@ -83,13 +83,12 @@ final class ArithmeticFunctions {
     }
 
     private static String exactLong(String operator) {
-        String method =
-                switch (operator) {
-                    case "+" -> "Math.addExact";
-                    case "-" -> "Math.subtractExact";
-                    case "*" -> "Math.multiplyExact";
-                    default -> "Checked.divide";
-                };
+        String method = switch (operator) {
+            case "+" -> "Math.addExact";
+            case "-" -> "Math.subtractExact";
+            case "*" -> "Math.multiplyExact";
+            default -> "Checked.divide";
+        };
         return method + "((long) $0, (long) $1)";
     }
 

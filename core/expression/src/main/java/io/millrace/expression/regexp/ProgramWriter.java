@@ -58,12 +58,11 @@ final class ProgramWriter {
         } else if (syntax instanceof Characters characters) {
             add(Instruction.characters(Instruction.CHARACTER, characters.set(), 1, 1));
         } else if (syntax instanceof Assertion assertion) {
-            int operation =
-                    switch (assertion.place()) {
-                        case START -> Instruction.START;
-                        case END -> Instruction.END;
-                        case WORD_BOUNDARY -> Instruction.WORD_BOUNDARY;
-                    };
+            int operation = switch (assertion.place()) {
+                case START -> Instruction.START;
+                case END -> Instruction.END;
+                case WORD_BOUNDARY -> Instruction.WORD_BOUNDARY;
+            };
             add(Instruction.of(operation, 0));
         }
         return instructions.size() < MOST_INSTRUCTIONS;

@@ -54,13 +54,12 @@ class SliceColumnBuilderTest {
             List<@Nullable String> expected = new ArrayList<>();
             for (int row = 0; row < rows; row++) {
                 int start = random.nextInt(TEXT.length);
-                Slice value =
-                        switch (random.nextInt(kinds)) {
-                            case 0 -> part.set(TEXT, start, start + random.nextInt(TEXT.length - start));
-                            case 1 -> StringKernels.ofLong(random.nextInt(20), register);
-                            case 2 -> constants[random.nextInt(constants.length)];
-                            default -> null;
-                        };
+                Slice value = switch (random.nextInt(kinds)) {
+                    case 0 -> part.set(TEXT, start, start + random.nextInt(TEXT.length - start));
+                    case 1 -> StringKernels.ofLong(random.nextInt(20), register);
+                    case 2 -> constants[random.nextInt(constants.length)];
+                    default -> null;
+                };
                 expected.add(value == null ? null : value.toString());
                 if (value == null) {
                     builder.appendNull();

@@ -88,35 +88,28 @@ record AggregateFunction(String name, Function<GroupWords, Accumulators> accumul
         boolean checks = expressions.checksOverflow();
         SumMode sum = needsRetraction ? SumMode.SUM_WITH_RETRACTION : SumMode.SUM;
         @Nullable
-        Function<GroupWords, Accumulators> accumulators =
-                switch (name) {
-                    case "COUNT" -> count(argumentTypes);
-                    case "ROW_NUMBER" -> CountAccumulators::new;
-                    case "RANK", "DENSE_RANK" ->
-                        groups -> new RankAccumulators(name.equals("DENSE_RANK"), argumentTypes);
-                    case "SUM" -> sum(sum, name, argument, call.type(), needsRetraction, checks);
-                    case "$SUM0" -> sum(SumMode.SUM0, name, argument, call.type(), needsRetraction, checks);
-                    case "AVG" -> sum(SumMode.AVERAGE, name, argument, call.type(), needsRetraction, checks);
-                    case "$WELFORD_M2$1" -> needsRetraction ? groups -> new ExactVarianceAccumulators(argument) : null;
-                    case "MIN" -> extremum(false, name, argument, needsRetraction);
-                    case "MAX" -> extremum(true, name, argument, needsRetraction);
-                    case "FIRST_VALUE" -> endValue(false, argument, needsRetraction);
-                    case "LAST_VALUE" -> endValue(true, argument, needsRetraction);
-                    case "SINGLE_VALUE" -> groups -> new SingleValueAccumulators(argument.copy(true));
-                    case "FOUND_VALUES" ->
-                        groups -> new ValuesAccumulators(
-                                bag(),
-                                argument.copy(true),
-                                call.type(),
-                                true,
-                                () -> new FoundValuesBag(needsRetraction));
-                    case "LISTAGG" -> listAgg(needsRetraction);
-                    case "ARRAY_AGG" -> values(argument, call.type(), !call.ignoreNulls(), OrderedBag.Wanted.ARRAY);
-                    case "COLLECT" ->
-                        groups -> new ValuesAccumulators(
-                                bag(), argument.copy(true), call.type(), false, MultisetBag::new);
-                    default -> null;
-                };
+        Function<GroupWords, Accumulators> accumulators = switch (name) {
+            case "COUNT" -> count(argumentTypes);
+            case "ROW_NUMBER" -> CountAccumulators::new;
+            case "RANK", "DENSE_RANK" -> groups -> new RankAccumulators(name.equals("DENSE_RANK"), argumentTypes);
+            case "SUM" -> sum(sum, name, argument, call.type(), needsRetraction, checks);
+            case "$SUM0" -> sum(SumMode.SUM0, name, argument, call.type(), needsRetraction, checks);
+            case "AVG" -> sum(SumMode.AVERAGE, name, argument, call.type(), needsRetraction, checks);
+            case "$WELFORD_M2$1" -> needsRetraction ? groups -> new ExactVarianceAccumulators(argument) : null;
+            case "MIN" -> extremum(false, name, argument, needsRetraction);
+            case "MAX" -> extremum(true, name, argument, needsRetraction);
+            case "FIRST_VALUE" -> endValue(false, argument, needsRetraction);
+            case "LAST_VALUE" -> endValue(true, argument, needsRetraction);
+            case "SINGLE_VALUE" -> groups -> new SingleValueAccumulators(argument.copy(true));
+            case "FOUND_VALUES" ->
+                groups -> new ValuesAccumulators(
+                        bag(), argument.copy(true), call.type(), true, () -> new FoundValuesBag(needsRetraction));
+            case "LISTAGG" -> listAgg(needsRetraction);
+            case "ARRAY_AGG" -> values(argument, call.type(), !call.ignoreNulls(), OrderedBag.Wanted.ARRAY);
+            case "COLLECT" ->
+                groups -> new ValuesAccumulators(bag(), argument.copy(true), call.type(), false, MultisetBag::new);
+            default -> null;
+        };
         if (accumulators != null) {
             return new AggregateFunction(name, accumulators, true);
         }

@@ -27,12 +27,11 @@ final class ExtraAccumulators {
         List<LogicalType> types =
                 argumentTypes.stream().map(type -> type.copy(true)).toList();
         SortedBag.Layout layout = layout(function, types);
-        Supplier<ValueBag> bags =
-                switch (kind) {
-                    case ARRAY_AGG, LISTAGG -> () -> new SortedBag.Listed(layout, kind == ExtraAggregate.Kind.LISTAGG);
-                    case MODE -> () -> new SortedBag.Mode(layout);
-                    default -> () -> new SortedBag.Percentile(layout, kind == ExtraAggregate.Kind.PERCENTILE_CONT);
-                };
+        Supplier<ValueBag> bags = switch (kind) {
+            case ARRAY_AGG, LISTAGG -> () -> new SortedBag.Listed(layout, kind == ExtraAggregate.Kind.LISTAGG);
+            case MODE -> () -> new SortedBag.Mode(layout);
+            default -> () -> new SortedBag.Percentile(layout, kind == ExtraAggregate.Kind.PERCENTILE_CONT);
+        };
         return groups -> ValuesAccumulators.ofAllArguments(types, resultType, bags);
     }
 

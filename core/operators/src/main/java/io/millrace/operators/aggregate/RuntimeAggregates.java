@@ -38,18 +38,17 @@ final class RuntimeAggregates {
     static ObjectAggregate of(
             String name, List<LogicalType> argumentTypes, boolean ignoresNulls, boolean needsRetraction) {
         LogicalType[] types = argumentTypes.toArray(LogicalType[]::new);
-        Supplier<BuiltInAggregateFunction<?, ?>> function =
-                switch (name) {
-                    case "LAG" -> lag(types, ignoresNulls, needsRetraction);
-                    case "PERCENTILE" -> percentile(types);
-                    // Flink has versions in the names of functions of its own.
-                    case "$WELFORD_M2$1" -> welford(types[0]);
-                    case "JSON_OBJECTAGG_NULL_ON_NULL" -> () -> new JsonObjectAggFunction(types, false);
-                    case "JSON_OBJECTAGG_ABSENT_ON_NULL" -> () -> new JsonObjectAggFunction(types, true);
-                    case "JSON_ARRAYAGG_NULL_ON_NULL" -> () -> new JsonArrayAggFunction(types, false);
-                    case "JSON_ARRAYAGG_ABSENT_ON_NULL" -> () -> new JsonArrayAggFunction(types, true);
-                    default -> bitmap(name, types, needsRetraction);
-                };
+        Supplier<BuiltInAggregateFunction<?, ?>> function = switch (name) {
+            case "LAG" -> lag(types, ignoresNulls, needsRetraction);
+            case "PERCENTILE" -> percentile(types);
+            // Flink has versions in the names of functions of its own.
+            case "$WELFORD_M2$1" -> welford(types[0]);
+            case "JSON_OBJECTAGG_NULL_ON_NULL" -> () -> new JsonObjectAggFunction(types, false);
+            case "JSON_OBJECTAGG_ABSENT_ON_NULL" -> () -> new JsonObjectAggFunction(types, true);
+            case "JSON_ARRAYAGG_NULL_ON_NULL" -> () -> new JsonArrayAggFunction(types, false);
+            case "JSON_ARRAYAGG_ABSENT_ON_NULL" -> () -> new JsonArrayAggFunction(types, true);
+            default -> bitmap(name, types, needsRetraction);
+        };
         return ObjectAggregate.ofRuntime(name, function);
     }
 

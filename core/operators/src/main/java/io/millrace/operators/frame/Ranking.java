@@ -34,12 +34,11 @@ final class Ranking extends WindowFunction {
 
     @Override
     void addAffected(Partition partition, int row, int position, Spans spans) {
-        int first =
-                switch (kind) {
-                    case ROW_NUMBER -> position;
-                    case CUME_DIST -> partition.firstPeer(order, row);
-                    case RANK, DENSE_RANK, PERCENT_RANK -> partition.afterPeers(order, row);
-                };
+        int first = switch (kind) {
+            case ROW_NUMBER -> position;
+            case CUME_DIST -> partition.firstPeer(order, row);
+            case RANK, DENSE_RANK, PERCENT_RANK -> partition.afterPeers(order, row);
+        };
         spans.addWithTail(first, first);
     }
 

@@ -128,9 +128,10 @@ public final class AsyncCalcOperator implements StatelessOperator {
         for (Batch batch : batches) {
             pending.add(batch, Objects.requireNonNull(column.operands().apply(batch, evaluation)));
         }
-        List<@Nullable Object> results =
-                externalCalls.await(pending.size(), column.settings(), (number, result) -> column.call()
-                        .start(pending.operands(number), result));
+        List<@Nullable Object> results = externalCalls.await(
+                pending.size(),
+                column.settings(),
+                (number, result) -> column.call().start(pending.operands(number), result));
         Column[] values = new Column[batches.size()];
         ColumnBuilder builder = ColumnBuilder.of(column.type());
         for (int i = 0; i < values.length; i++) {

@@ -174,13 +174,11 @@ record OverPlan(
 
     /** What is kept, for people. */
     String describe() {
-        String rows =
-                switch (time) {
-                    case EVENT ->
-                        preceding == UNBOUNDED ? "rows ahead of the watermark" : "rows of the frame and ahead";
-                    case PROCESSING -> preceding == UNBOUNDED ? "no rows" : "rows of the frame";
-                    case NONE -> "all rows in order";
-                };
+        String rows = switch (time) {
+            case EVENT -> preceding == UNBOUNDED ? "rows ahead of the watermark" : "rows of the frame and ahead";
+            case PROCESSING -> preceding == UNBOUNDED ? "no rows" : "rows of the frame";
+            case NONE -> "all rows in order";
+        };
         return "by partition: " + rows + ", " + calls;
     }
 }

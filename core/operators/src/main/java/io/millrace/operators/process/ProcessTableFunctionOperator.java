@@ -153,8 +153,12 @@ public final class ProcessTableFunctionOperator implements Operator {
         lookUp(input, batch);
         OrderedInput ordered = orderedInputs[input];
         if (ordered != null) {
-            ordered.add(batch, slots, watermarks[input], nowMillis(), row -> Objects.requireNonNull(context)
-                    .dropLateRow(batch, row));
+            ordered.add(
+                    batch,
+                    slots,
+                    watermarks[input],
+                    nowMillis(),
+                    row -> Objects.requireNonNull(context).dropLateRow(batch, row));
         } else {
             BatchRow cursor = new BatchRow(batch);
             int timeColumn = tables.get(input).timeColumn();

@@ -304,11 +304,13 @@ class WindowFunctionOperatorTest {
         }
 
         void epoch(List<TestRow> changes) {
-            epoch(changes, batch -> TestRows.rows(outputType, batch)
-                    .forEach(row -> rows.merge(
-                            row.values(),
-                            row.isAddition() ? 1 : -1,
-                            (before, more) -> before + more == 0 ? null : before + more)));
+            epoch(
+                    changes,
+                    batch -> TestRows.rows(outputType, batch)
+                            .forEach(row -> rows.merge(
+                                    row.values(),
+                                    row.isAddition() ? 1 : -1,
+                                    (before, more) -> before + more == 0 ? null : before + more)));
         }
 
         int count(List<TestRow> changes) {

@@ -87,15 +87,14 @@ final class RandomMatch {
             terms.add(term);
             measures.put(name, term.expression());
         }
-        Expression skip =
-                switch (random.nextInt(7)) {
-                    case 0 ->
-                        call(
-                                random.nextBoolean() ? "SKIP TO FIRST" : "SKIP TO LAST",
-                                text(variables.get(variables.size() - 1)));
-                    case 1, 2 -> TO_NEXT_ROW;
-                    default -> PAST_LAST_ROW;
-                };
+        Expression skip = switch (random.nextInt(7)) {
+            case 0 ->
+                call(
+                        random.nextBoolean() ? "SKIP TO FIRST" : "SKIP TO LAST",
+                        text(variables.get(variables.size() - 1)));
+            case 1, 2 -> TO_NEXT_ROW;
+            default -> PAST_LAST_ROW;
+        };
         this.node = with(node(inputType, pattern, skip, withinMillis), standardHeader(RESULT), definitions, measures);
     }
 
@@ -143,8 +142,9 @@ final class RandomMatch {
         String variable = random.nextInt(4) == 0 ? "*" : pick(variables);
         return switch (random.nextInt(9)) {
             case 0 ->
-                new Term(call("COUNT", value(variable)), match -> match.numbersOf(variable)
-                        .count());
+                new Term(
+                        call("COUNT", value(variable)),
+                        match -> match.numbersOf(variable).count());
             case 1 -> aggregate("SUM", variable, Long::sum);
             case 2 -> aggregate("MAX", variable, Long::max);
             case 3 -> aggregate("LAST_VALUE", variable, (earlier, later) -> later);

@@ -29,8 +29,9 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeMerging;
 public record Equality(Expression left, Expression right, boolean matchesNulls, Expression conjunct) {
     /** The equalities among the conjuncts of a condition. */
     public static List<Equality> between(Set<Integer> leftIds, Set<Integer> rightIds, Expression condition) {
-        return matching(of(leftIds, rightIds, condition), each -> !references(each.right)
-                .isEmpty());
+        return matching(
+                of(leftIds, rightIds, condition),
+                each -> !references(each.right).isEmpty());
     }
 
     /** The same, and also those whose right side reads no column. */

@@ -85,16 +85,15 @@ public final class PlanningException extends RuntimeException {
 
     /** Gives it the place of the topmost node of a tree that has its clause, unless it has one. */
     public PlanningException in(LogicalNode tree, PlanningContext context) {
-        boolean hasClause =
-                switch (clause) {
-                    case OVER, NEIGHBOR -> tree instanceof WindowNode;
-                    case TIME_WINDOW -> tree instanceof TimeWindowNode;
-                    case MATCH -> tree instanceof MatchNode;
-                    case TABLE_FUNCTION -> tree instanceof TableFunctionNode;
-                    case JOIN -> tree instanceof JoinNode;
-                    case TEMPORAL_JOIN -> tree instanceof TemporalJoinNode || tree instanceof LookupJoinNode;
-                    default -> clause == Clause.SUBQUERY;
-                };
+        boolean hasClause = switch (clause) {
+            case OVER, NEIGHBOR -> tree instanceof WindowNode;
+            case TIME_WINDOW -> tree instanceof TimeWindowNode;
+            case MATCH -> tree instanceof MatchNode;
+            case TABLE_FUNCTION -> tree instanceof TableFunctionNode;
+            case JOIN -> tree instanceof JoinNode;
+            case TEMPORAL_JOIN -> tree instanceof TemporalJoinNode || tree instanceof LookupJoinNode;
+            default -> clause == Clause.SUBQUERY;
+        };
         if (place == null && hasClause) {
             place = context.placeOf(tree).orElse(null);
         } else if (place == null && tree.inputs().size() == 1) {

@@ -44,16 +44,14 @@ public final class Scalars {
     }
 
     public static Call builtIn(String name, LogicalType type, List<Expression> operands) {
-        String syntax =
-                switch (name) {
-                    case "AND", "OR", "=", "<>", "<", "<=", ">", ">=", "+", "-", "*", "/", "IS NOT DISTINCT FROM" ->
-                        "BINARY";
-                    case "IS NULL", "IS NOT NULL", "IS TRUE", "IS NOT TRUE", "IS NOT FALSE" -> "POSTFIX";
-                    case "NOT" -> "PREFIX";
-                    case "CASE", "CAST" -> "SPECIAL";
-                    case "SEARCH" -> "INTERNAL";
-                    default -> "FUNCTION";
-                };
+        String syntax = switch (name) {
+            case "AND", "OR", "=", "<>", "<", "<=", ">", ">=", "+", "-", "*", "/", "IS NOT DISTINCT FROM" -> "BINARY";
+            case "IS NULL", "IS NOT NULL", "IS TRUE", "IS NOT TRUE", "IS NOT FALSE" -> "POSTFIX";
+            case "NOT" -> "PREFIX";
+            case "CASE", "CAST" -> "SPECIAL";
+            case "SEARCH" -> "INTERNAL";
+            default -> "FUNCTION";
+        };
         return new Call(new FunctionIdentifier.BuiltIn(name, 1, syntax), operands, type);
     }
 

@@ -54,10 +54,13 @@ final class CorrelatedFilters {
         } else if (node instanceof FilterNode filter) {
             return lift(filter.input()).map(input -> filtered(input, filter.condition()));
         } else if (node instanceof JoinNode join && join.type() == JoinType.INNER) {
-            return lift(join.left()).flatMap(left -> lift(join.right())
-                    .map(right -> filtered(
-                            new Lifted(join.with(left.node, right.node, TRUE), and(left.condition, right.condition)),
-                            join.condition())));
+            return lift(join.left())
+                    .flatMap(left -> lift(join.right())
+                            .map(right -> filtered(
+                                    new Lifted(
+                                            join.with(left.node, right.node, TRUE),
+                                            and(left.condition, right.condition)),
+                                    join.condition())));
         } else if (node instanceof AggregateNode aggregate) {
             return aggregate.keys().isEmpty() ? Optional.empty() : liftThroughGroups(aggregate);
         } else if (!isIndependent(node)) {

@@ -112,17 +112,16 @@ final class ExpressionSimplifier {
         if (!(expression instanceof Call call)) {
             return expression;
         }
-        Expression simple =
-                switch (operator(call)) {
-                    case "AND" -> and(withoutRepeats(conjuncts(call)));
-                    case "OR" -> factored(withoutRepeats(call.operands()));
-                    case "NOT" -> negation(call);
-                    case "IS NULL" -> isNeverNull(operand(call, 0)) ? FALSE : call;
-                    case "IS NOT NULL" -> isNeverNull(operand(call, 0)) ? TRUE : call;
-                    case "CASE" -> reachableBranches(call);
-                    case "CAST" -> conversion(call);
-                    default -> call;
-                };
+        Expression simple = switch (operator(call)) {
+            case "AND" -> and(withoutRepeats(conjuncts(call)));
+            case "OR" -> factored(withoutRepeats(call.operands()));
+            case "NOT" -> negation(call);
+            case "IS NULL" -> isNeverNull(operand(call, 0)) ? FALSE : call;
+            case "IS NOT NULL" -> isNeverNull(operand(call, 0)) ? TRUE : call;
+            case "CASE" -> reachableBranches(call);
+            case "CAST" -> conversion(call);
+            default -> call;
+        };
         return isFoldable(simple)
                 ? context.evaluate(simple).<Expression>map(literal -> literal).orElse(simple)
                 : simple;

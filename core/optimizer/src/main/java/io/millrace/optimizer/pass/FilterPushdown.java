@@ -88,11 +88,14 @@ public final class FilterPushdown {
         } else if (node instanceof ProjectNode project) {
             Map<Integer, Expression> values = Assignment.byId(project.assignments());
             Set<Integer> available = project.input().ids();
-            List<Conjunct> moved = take(rest, false, test -> references(test).stream()
-                    .map(id -> requireNonNull(values.get(id)))
-                    .allMatch(value -> effects.canCopy(value)
-                            && readsOnly(value, available)
-                            && (children(value).isEmpty() || effects.canCopy(test))));
+            List<Conjunct> moved = take(
+                    rest,
+                    false,
+                    test -> references(test).stream()
+                            .map(id -> requireNonNull(values.get(id)))
+                            .allMatch(value -> effects.canCopy(value)
+                                    && readsOnly(value, available)
+                                    && (children(value).isEmpty() || effects.canCopy(test))));
             result = node.mapInputs(input -> push(input, substituted(moved, values)));
         } else if (node instanceof SetOperationNode union) {
             List<Conjunct> moved = take(rest, false, test -> true);

@@ -77,8 +77,10 @@ public final class SetOperations {
                 zip(set.inputs(), tags, (input, each) -> input.extend(List.of(each))),
                 zip(set.arguments(), tags, (columns, each) -> append(columns, each.column())),
                 append(set.columns(), tag));
-        List<Aggregation> counts = map(inputs, input -> Aggregation.of(context.column("$count", number), "COUNT")
-                .onlyWhere(predicate("=", tag.reference(), bigint(input))));
+        List<Aggregation> counts = map(
+                inputs,
+                input -> Aggregation.of(context.column("$count", number), "COUNT")
+                        .onlyWhere(predicate("=", tag.reference(), bigint(input))));
         String combination = set.kind() == SetOperationNode.Kind.INTERSECT ? "LEAST" : "-";
         Expression copies = counts.stream()
                 .map(count -> count.result().reference())

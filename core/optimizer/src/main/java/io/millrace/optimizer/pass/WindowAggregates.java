@@ -32,8 +32,9 @@ public final class WindowAggregates {
         }
         boolean isRowByRow = node instanceof ProjectNode || node instanceof FilterNode || node instanceof ExpandNode;
         return isRowByRow
-                ? lifted(node.inputs().get(0)).flatMap(windows -> below(windows, node)
-                        .map(input -> (TimeWindowNode) windows.withInputs(List.of(input))))
+                ? lifted(node.inputs().get(0))
+                        .flatMap(windows ->
+                                below(windows, node).map(input -> (TimeWindowNode) windows.withInputs(List.of(input))))
                 : Optional.empty();
     }
 

@@ -209,9 +209,11 @@ final class ClockFilters {
         Drafts.Builder operator = lowering.drafts
                 .create("millrace-clock-columns", columns)
                 .describe("steps", map(bound, step -> ExpressionText.of(step, Drafts.names(columns))));
-        Keys keys = addInput(operator, rows, Column.ids(matching(rows.columns(), column -> column.type()
-                .getChildren()
-                .isEmpty())));
+        Keys keys = addInput(
+                operator,
+                rows,
+                Column.ids(matching(
+                        rows.columns(), column -> column.type().getChildren().isEmpty())));
         return new Timed(
                 operator.build(
                         StreamTraits.of(true, true, Encoding.RETRACTIONS, keys),

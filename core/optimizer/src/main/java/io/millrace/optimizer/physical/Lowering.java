@@ -136,8 +136,9 @@ public final class Lowering {
         } else if (node instanceof ExpandNode expand) {
             return new Aggregates(this).expand(expand, goal.belowFilter());
         } else if (node instanceof AggregateNode aggregate) {
-            return new TimeWindows(this).aggregate(aggregate).orElseGet(() -> new Aggregates(this)
-                    .group(aggregate, goal.belowState()));
+            return new TimeWindows(this)
+                    .aggregate(aggregate)
+                    .orElseGet(() -> new Aggregates(this).group(aggregate, goal.belowState()));
         } else if (node instanceof TimeWindowNode windows) {
             return new TimeWindows(this).assign(windows);
         } else if (node instanceof JoinNode join) {

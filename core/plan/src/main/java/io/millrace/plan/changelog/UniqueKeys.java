@@ -260,12 +260,11 @@ public final class UniqueKeys {
             PlanNode node, List<Integer> grouping, WindowSpec window, List<WindowProperty> properties) {
         List<BitSet> keys = new ArrayList<>();
         for (int i = 0; i < properties.size(); i++) {
-            boolean identifiesWindow =
-                    switch (properties.get(i).kind()) {
-                        case WINDOW_START -> !(window instanceof WindowSpec.Cumulative);
-                        case WINDOW_END, ROWTIME -> true;
-                        case PROCTIME, SLICE_END -> false;
-                    };
+            boolean identifiesWindow = switch (properties.get(i).kind()) {
+                case WINDOW_START -> !(window instanceof WindowSpec.Cumulative);
+                case WINDOW_END, ROWTIME -> true;
+                case PROCTIME, SLICE_END -> false;
+            };
             if (identifiesWindow) {
                 BitSet key = first(grouping.size());
                 key.set(node.outputType().getFieldCount() - properties.size() + i);
@@ -304,10 +303,11 @@ public final class UniqueKeys {
         List<BitSet> keys = new ArrayList<>(unions(left.sets(), shifted));
         if (type == JoinType.FULL) {
             // An unmatched row of each side may have a key that is all NULL.
-            keys.removeIf(key -> key.stream().allMatch(column -> (column < width
-                            ? inputType(node, 0).getTypeAt(column)
-                            : inputType(node, 1).getTypeAt(column - width))
-                    .isNullable()));
+            keys.removeIf(key -> key.stream()
+                    .allMatch(column -> (column < width
+                                    ? inputType(node, 0).getTypeAt(column)
+                                    : inputType(node, 1).getTypeAt(column - width))
+                            .isNullable()));
         }
         if ((type == JoinType.INNER || type == JoinType.LEFT) && right.covers(bits(join.rightKeys()))) {
             keys.addAll(left.sets());

@@ -95,18 +95,17 @@ public final class FilterExpressions {
         if (value == null) {
             return new ValueLiteralExpression(null, dataType.nullable());
         }
-        Object external =
-                switch (literal.type().getTypeRoot()) {
-                    case CHAR, VARCHAR -> value.toString();
-                    case DECIMAL -> ((DecimalData) value).toBigDecimal();
-                    case DATE -> LocalDate.ofEpochDay((Integer) value);
-                    case TIME_WITHOUT_TIME_ZONE -> LocalTime.MIDNIGHT.plus(Duration.ofMillis((Integer) value));
-                    case TIMESTAMP_WITHOUT_TIME_ZONE -> ((TimestampData) value).toLocalDateTime();
-                    case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> ((TimestampData) value).toInstant();
-                    case INTERVAL_YEAR_MONTH -> Period.ofMonths((Integer) value);
-                    case INTERVAL_DAY_TIME -> Duration.ofMillis((Long) value);
-                    default -> value;
-                };
+        Object external = switch (literal.type().getTypeRoot()) {
+            case CHAR, VARCHAR -> value.toString();
+            case DECIMAL -> ((DecimalData) value).toBigDecimal();
+            case DATE -> LocalDate.ofEpochDay((Integer) value);
+            case TIME_WITHOUT_TIME_ZONE -> LocalTime.MIDNIGHT.plus(Duration.ofMillis((Integer) value));
+            case TIMESTAMP_WITHOUT_TIME_ZONE -> ((TimestampData) value).toLocalDateTime();
+            case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> ((TimestampData) value).toInstant();
+            case INTERVAL_YEAR_MONTH -> Period.ofMonths((Integer) value);
+            case INTERVAL_DAY_TIME -> Duration.ofMillis((Long) value);
+            default -> value;
+        };
         return new ValueLiteralExpression(external, dataType.notNull());
     }
 

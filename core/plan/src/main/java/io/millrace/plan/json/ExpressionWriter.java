@@ -71,9 +71,12 @@ public final class ExpressionWriter {
                     .put(
                             "sarg",
                             new Members()
-                                    .put("ranges", it.ranges(), range -> new Members()
-                                            .put("lower", bound(range.lower()))
-                                            .put("upper", bound(range.upper())))
+                                    .put(
+                                            "ranges",
+                                            it.ranges(),
+                                            range -> new Members()
+                                                    .put("lower", bound(range.lower()))
+                                                    .put("upper", bound(range.upper())))
                                     .put("nullAs", it.nullAs()));
         } else if (expression instanceof Call it) {
             return function(Members.ofKind("CALL"), it.function()).put("operands", it.operands());

@@ -195,15 +195,14 @@ final class PartReader {
 
     static WindowProperty windowProperty(Json json) {
         Json kind = json.get("property").get("kind");
-        WindowProperty.Kind read =
-                switch (kind.text()) {
-                    case "WindowStart" -> WindowProperty.Kind.WINDOW_START;
-                    case "WindowEnd" -> WindowProperty.Kind.WINDOW_END;
-                    case "Rowtime" -> WindowProperty.Kind.ROWTIME;
-                    case "Proctime" -> WindowProperty.Kind.PROCTIME;
-                    case "SliceEnd" -> WindowProperty.Kind.SLICE_END;
-                    default -> throw kind.failure("is a window property this version does not know");
-                };
+        WindowProperty.Kind read = switch (kind.text()) {
+            case "WindowStart" -> WindowProperty.Kind.WINDOW_START;
+            case "WindowEnd" -> WindowProperty.Kind.WINDOW_END;
+            case "Rowtime" -> WindowProperty.Kind.ROWTIME;
+            case "Proctime" -> WindowProperty.Kind.PROCTIME;
+            case "SliceEnd" -> WindowProperty.Kind.SLICE_END;
+            default -> throw kind.failure("is a window property this version does not know");
+        };
         return new WindowProperty(json.get("name").text(), read);
     }
 

@@ -37,10 +37,14 @@ final class PartWriter {
     }
 
     static Members sort(List<SortField> order) {
-        return new Members().put("fields", order, field -> new Members()
-                .put("index", field.index())
-                .put("isAscending", field.isAscending())
-                .put("nullIsLast", field.nullIsLast()));
+        return new Members()
+                .put(
+                        "fields",
+                        order,
+                        field -> new Members()
+                                .put("index", field.index())
+                                .put("isAscending", field.isAscending())
+                                .put("nullIsLast", field.nullIsLast()));
     }
 
     static Members distribution(Distribution distribution) {
@@ -123,14 +127,13 @@ final class PartWriter {
     }
 
     static Members property(WindowProperty property, WindowingStrategy windowing) {
-        String kind =
-                switch (property.kind()) {
-                    case WINDOW_START -> "WindowStart";
-                    case WINDOW_END -> "WindowEnd";
-                    case ROWTIME -> "Rowtime";
-                    case PROCTIME -> "Proctime";
-                    case SLICE_END -> "SliceEnd";
-                };
+        String kind = switch (property.kind()) {
+            case WINDOW_START -> "WindowStart";
+            case WINDOW_END -> "WindowEnd";
+            case ROWTIME -> "Rowtime";
+            case PROCTIME -> "Proctime";
+            case SLICE_END -> "SliceEnd";
+        };
         return new Members()
                 .put("name", property.name())
                 .put("property", Members.ofKind(kind).put("reference", reference(windowing)));

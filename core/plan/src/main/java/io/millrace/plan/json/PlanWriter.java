@@ -68,11 +68,14 @@ public final class PlanWriter {
         Members json = new Members()
                 .put("flinkVersion", plan.flinkVersion())
                 .put("nodes", plan.nodes(), PlanWriter::node)
-                .put("edges", plan.edges(), edge -> new Members()
-                        .put("source", edge.source())
-                        .put("target", edge.target())
-                        .put("shuffle", Members.ofType("FORWARD"))
-                        .put("shuffleMode", "PIPELINED"));
+                .put(
+                        "edges",
+                        plan.edges(),
+                        edge -> new Members()
+                                .put("source", edge.source())
+                                .put("target", edge.target())
+                                .put("shuffle", Members.ofType("FORWARD"))
+                                .put("shuffleMode", "PIPELINED"));
         return Members.json(json, change).toPrettyString();
     }
 
@@ -88,14 +91,20 @@ public final class PlanWriter {
                 .put("type", header.type() + "_" + header.version())
                 .put("configuration", header.configuration());
         return rowOperator(node, json)
-                .put("state", header.state(), state -> new Members()
-                        .put("index", state.index())
-                        .put("ttl", state.ttlMillis() + " ms")
-                        .put("name", state.name()))
-                .put("inputProperties", header.inputs(), input -> new Members()
-                        .put("requiredDistribution", PartWriter.distribution(input.distribution()))
-                        .put("damBehavior", "PIPELINED")
-                        .put("priority", 0))
+                .put(
+                        "state",
+                        header.state(),
+                        state -> new Members()
+                                .put("index", state.index())
+                                .put("ttl", state.ttlMillis() + " ms")
+                                .put("name", state.name()))
+                .put(
+                        "inputProperties",
+                        header.inputs(),
+                        input -> new Members()
+                                .put("requiredDistribution", PartWriter.distribution(input.distribution()))
+                                .put("damBehavior", "PIPELINED")
+                                .put("priority", 0))
                 .put("outputType", header.outputType())
                 .put("description", header.description());
     }

@@ -52,9 +52,12 @@ final class TableWriter {
 
     private static Members definition(CatalogTable.Definition table) {
         Members schema = schema(table.columns())
-                .put("watermarkSpecs", table.watermarks(), each -> new Members()
-                        .put("rowtimeAttribute", each.rowtimeAttribute())
-                        .put("expression", expression(each.expression(), each.text())))
+                .put(
+                        "watermarkSpecs",
+                        table.watermarks(),
+                        each -> new Members()
+                                .put("rowtimeAttribute", each.rowtimeAttribute())
+                                .put("expression", expression(each.expression(), each.text())))
                 .put(
                         "primaryKey",
                         table.primaryKey().isEmpty()
@@ -62,9 +65,10 @@ final class TableWriter {
                                 : Members.ofType("PRIMARY_KEY")
                                         .put("name", "PK_" + String.join("_", table.primaryKey()))
                                         .put("columns", table.primaryKey()))
-                .put("indexes", table.indexes(), index -> new Members()
-                        .put("name", index.name())
-                        .put("columns", index.columns()));
+                .put(
+                        "indexes",
+                        table.indexes(),
+                        index -> new Members().put("name", index.name()).put("columns", index.columns()));
         CatalogTable.Bucketing buckets = table.bucketing();
         return new Members()
                 .put("schema", schema)

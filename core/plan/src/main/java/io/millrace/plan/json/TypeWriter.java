@@ -32,19 +32,25 @@ final class TypeWriter {
         } else if (type instanceof MapType it) {
             return json.put("keyType", it.getKeyType()).put("valueType", it.getValueType());
         } else if (type instanceof RowType it) {
-            return json.put("fields", it.getFields(), field -> new Members()
-                    .put("name", field.getName())
-                    .put("fieldType", field.getType())
-                    .put("description", field.getDescription().orElse(null)));
+            return json.put(
+                    "fields",
+                    it.getFields(),
+                    field -> new Members()
+                            .put("name", field.getName())
+                            .put("fieldType", field.getType())
+                            .put("description", field.getDescription().orElse(null)));
         } else if (type instanceof DistinctType it) {
             return named(json, it).put("sourceType", it.getSourceType());
         } else if (type instanceof StructuredType it) {
             return named(json, it)
                     .put("implementationClass", it.getClassName().orElse(null))
-                    .put("attributes", it.getAttributes(), each -> new Members()
-                            .put("name", each.getName())
-                            .put("attributeType", each.getType())
-                            .put("description", each.getDescription().orElse(null)))
+                    .put(
+                            "attributes",
+                            it.getAttributes(),
+                            each -> new Members()
+                                    .put("name", each.getName())
+                                    .put("attributeType", each.getType())
+                                    .put("description", each.getDescription().orElse(null)))
                     .put("final", it.isFinal())
                     .put("instantiable", it.isInstantiable())
                     .put("comparison", it.getComparison())

@@ -116,8 +116,9 @@ public final class RecursionCalls {
 
     private static Plan withoutUnread(Plan plan) {
         Set<Integer> read = new HashSet<>();
-        plan.nodes().stream().filter(Sink.class::isInstance).forEach(sink -> plan.upstream(sink)
-                .forEach(node -> read.add(node.id())));
+        plan.nodes().stream()
+                .filter(Sink.class::isInstance)
+                .forEach(sink -> plan.upstream(sink).forEach(node -> read.add(node.id())));
         return new Plan(
                 plan.flinkVersion(),
                 plan.nodes().stream().filter(node -> read.contains(node.id())).toList());

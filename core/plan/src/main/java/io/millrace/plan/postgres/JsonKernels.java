@@ -178,8 +178,9 @@ public final class JsonKernels {
                         part.members().entrySet().stream()
                                 .allMatch(member -> contains(whole.member(member.getKey()), member.getValue()));
                     case "array" ->
-                        part.children().stream().allMatch(wanted -> whole.children().stream()
-                                .anyMatch(element -> contains(element, wanted)));
+                        part.children().stream()
+                                .allMatch(wanted ->
+                                        whole.children().stream().anyMatch(element -> contains(element, wanted)));
                     default -> equal(whole, part);
                 };
     }

@@ -182,14 +182,13 @@ record JsonPath(Items root, boolean isLax) {
             BigDecimal first = number(left, context);
             BigDecimal second = number(right, context);
             require(!"/%".contains(symbol) || second.signum() != 0, "division by zero");
-            BigDecimal result =
-                    switch (symbol) {
-                        case "+" -> first.add(second);
-                        case "-" -> first.subtract(second);
-                        case "*" -> first.multiply(second);
-                        case "%" -> first.remainder(second);
-                        default -> first.divide(second, MathContext.DECIMAL64);
-                    };
+            BigDecimal result = switch (symbol) {
+                case "+" -> first.add(second);
+                case "-" -> first.subtract(second);
+                case "*" -> first.multiply(second);
+                case "%" -> first.remainder(second);
+                default -> first.divide(second, MathContext.DECIMAL64);
+            };
             out.accept(JsonValue.parse(result.toPlainString()));
         };
     }

@@ -105,8 +105,9 @@ class PlanReaderTest {
 
         GlobalWindowAggregate global = only(GlobalWindowAggregate.class, plan);
         assertThat(global.windowing())
-                .isInstanceOfSatisfying(WindowingStrategy.SliceAttached.class, sliced -> assertThat(sliced.window())
-                        .isEqualTo(hourly));
+                .isInstanceOfSatisfying(
+                        WindowingStrategy.SliceAttached.class,
+                        sliced -> assertThat(sliced.window()).isEqualTo(hourly));
         assertThat(global.properties())
                 .containsExactly(
                         new WindowProperty("window_start", WindowProperty.Kind.WINDOW_START),

@@ -33,12 +33,11 @@ class SmallDecimalsTest {
 
     /** Powers of two give ties, and nines the largest remainders. */
     private BigDecimal any() {
-        BigInteger digits =
-                switch (random.nextInt(4)) {
-                    case 0 -> BigInteger.ONE.shiftLeft(random.nextInt(66));
-                    case 1 -> BigInteger.TEN.pow(random.nextInt(21)).subtract(BigInteger.ONE);
-                    default -> new BigInteger(random.nextInt(70), random);
-                };
+        BigInteger digits = switch (random.nextInt(4)) {
+            case 0 -> BigInteger.ONE.shiftLeft(random.nextInt(66));
+            case 1 -> BigInteger.TEN.pow(random.nextInt(21)).subtract(BigInteger.ONE);
+            default -> new BigInteger(random.nextInt(70), random);
+        };
         return new BigDecimal(random.nextBoolean() ? digits : digits.negate(), random.nextInt(12) - 2);
     }
 }

@@ -110,8 +110,10 @@ public final class PlanAnalysis {
 
     /** False also if the source cannot say it here. */
     boolean isBounded(TableSourceScan scan) {
-        return ask(scan, source -> source.getScanRuntimeProvider(ScanRuntimeProviderContext.INSTANCE)
-                        .isBounded())
+        return ask(
+                        scan,
+                        source -> source.getScanRuntimeProvider(ScanRuntimeProviderContext.INSTANCE)
+                                .isBounded())
                 .orElse(false);
     }
 

@@ -175,8 +175,9 @@ final class PipelineLayout {
                 .filter(version -> version.pipeline().equals(own)
                         || others.isEmpty()
                         || (version.sql().contains(statement.words())
-                                && others.stream().noneMatch(file -> ProjectFiles.pipelineName(file.path())
-                                        .equals(version.pipeline()))))
+                                && others.stream()
+                                        .noneMatch(file -> ProjectFiles.pipelineName(file.path())
+                                                .equals(version.pipeline()))))
                 .min(Comparator.comparing((ProjectCatalog.StoredVersion version) -> !version.isCurrent())
                         .thenComparing(version -> !version.pipeline().equals(own)))
                 .map(ProjectCatalog.StoredVersion::pipeline);
@@ -203,9 +204,11 @@ final class PipelineLayout {
     }
 
     private Set<String> written(SqlStatement statement) {
-        return written.computeIfAbsent(statement, unknown -> StatementNames.written(statement).stream()
-                .map(table -> table.name().text())
-                .collect(Collectors.toUnmodifiableSet()));
+        return written.computeIfAbsent(
+                statement,
+                unknown -> StatementNames.written(statement).stream()
+                        .map(table -> table.name().text())
+                        .collect(Collectors.toUnmodifiableSet()));
     }
 
     private static boolean hasName(SqlStatement statement) {

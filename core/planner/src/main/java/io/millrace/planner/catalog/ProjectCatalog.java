@@ -409,8 +409,9 @@ public final class ProjectCatalog {
                 continue;
             }
             try {
-                outline(writer).statements().forEach(statement -> found.statements()
-                        .add(statement.fingerprint()));
+                outline(writer)
+                        .statements()
+                        .forEach(statement -> found.statements().add(statement.fingerprint()));
                 Inputs inputs = inputsOf(writer, Set.of());
                 Stream.concat(inputs.maintained().stream(), inputs.tables().stream())
                         .sorted()

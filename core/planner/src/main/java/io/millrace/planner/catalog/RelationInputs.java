@@ -21,9 +21,11 @@ public final class RelationInputs {
 
     public RelationInputs(ProjectCatalog catalog) {
         Map<StatementNames.Name, List<SqlStatement>> functions = new HashMap<>();
-        catalog.definitions().functions().forEach(function -> functions
-                .computeIfAbsent(function.place().name(), first -> new ArrayList<>())
-                .addAll(function.statements()));
+        catalog.definitions()
+                .functions()
+                .forEach(function -> functions
+                        .computeIfAbsent(function.place().name(), first -> new ArrayList<>())
+                        .addAll(function.statements()));
         for (Definitions.Definition view : catalog.definitions().relations()) {
             if (view.create().kind() == StatementKind.CREATE_VIEW) {
                 add(ofViews, view.place(), functions);

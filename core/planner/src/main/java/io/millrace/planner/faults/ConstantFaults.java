@@ -120,13 +120,12 @@ final class ConstantFaults {
         if (type instanceof DecimalType decimal) {
             return value.abs().compareTo(BigDecimal.TEN.pow(decimal.getPrecision() - decimal.getScale())) < 0;
         }
-        int bits =
-                switch (type.getTypeRoot()) {
-                    case TINYINT -> Byte.SIZE;
-                    case SMALLINT -> Short.SIZE;
-                    case INTEGER -> Integer.SIZE;
-                    default -> Long.SIZE;
-                };
+        int bits = switch (type.getTypeRoot()) {
+            case TINYINT -> Byte.SIZE;
+            case SMALLINT -> Short.SIZE;
+            case INTEGER -> Integer.SIZE;
+            default -> Long.SIZE;
+        };
         return value.toBigInteger().bitLength() < bits;
     }
 }

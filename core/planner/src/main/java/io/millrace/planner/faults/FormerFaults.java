@@ -115,8 +115,9 @@ public final class FormerFaults {
                 && left instanceof JoinNode first
                 && first.type() == JoinType.LEFT
                 && !Collections.disjoint(read, first.right().ids())
-                && matching(first.left().columns(), column -> references(first.condition())
-                                .contains(column.id()))
+                && matching(
+                                first.left().columns(),
+                                column -> references(first.condition()).contains(column.id()))
                         .stream()
                         .map(Column::id)
                         .allMatch(read::contains);

@@ -136,8 +136,9 @@ final class PatternFaults {
 
     private static boolean contradict(Expression one, Expression other) {
         if (operator(one).equals("OR")) {
-            return children(one).stream().allMatch(choice -> conjuncts(choice).stream()
-                    .anyMatch(test -> contradict(test, other) || contradict(other, test)));
+            return children(one).stream()
+                    .allMatch(choice -> conjuncts(choice).stream()
+                            .anyMatch(test -> contradict(test, other) || contradict(other, test)));
         } else if (operator(one).equals("NOT")) {
             return operand(one, 0).equals(other);
         } else if (operator(one).equals("IS NULL")) {

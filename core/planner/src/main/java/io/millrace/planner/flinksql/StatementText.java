@@ -122,9 +122,10 @@ public final class StatementText {
 
     /** Empty if no clause needs it, or if the query is invalid: planning the original text then reports the error at its position. */
     private static Optional<String> withQualifyRewritten(TableEnvironmentInternal environment, String query) {
-        return Rewrites.of(environment).validatedText(environment, query).flatMap(validated -> Optional.of(
-                        QualifyClauses.rewrite(validated))
-                .filter(text -> !text.equals(validated)));
+        return Rewrites.of(environment)
+                .validatedText(environment, query)
+                .flatMap(validated ->
+                        Optional.of(QualifyClauses.rewrite(validated)).filter(text -> !text.equals(validated)));
     }
 
     private static String text(SqlStatement statement, int from, int to) {

@@ -254,9 +254,10 @@ final class SubqueriesOfGroups {
     }
 
     private boolean isSameText(int token, int[] key) {
-        return IntStream.range(0, key[1] - key[0]).allMatch(i -> tokens.get(token + i)
-                .text()
-                .equals(tokens.get(key[0] + i).text()));
+        return IntStream.range(0, key[1] - key[0])
+                .allMatch(i -> tokens.get(token + i)
+                        .text()
+                        .equals(tokens.get(key[0] + i).text()));
     }
 
     /** From {@code SELECT} to before {@code FROM}, with other expressions under the same names. */

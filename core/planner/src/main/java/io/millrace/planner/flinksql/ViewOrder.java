@@ -102,9 +102,10 @@ public final class ViewOrder {
         boolean isAlias = (rest == 1 && item.get(item.size() - 1).isIdentifier())
                 || (rest == 2 && item.get(expression.size()).isWord("AS"));
         return (rest == 0 || isAlias)
-                && IntStream.range(0, expression.size()).allMatch(i -> item.get(i)
-                        .value()
-                        .equalsIgnoreCase(expression.get(i).value()));
+                && IntStream.range(0, expression.size())
+                        .allMatch(i -> item.get(i)
+                                .value()
+                                .equalsIgnoreCase(expression.get(i).value()));
     }
 
     private static List<List<SqlToken>> split(List<SqlToken> list) {

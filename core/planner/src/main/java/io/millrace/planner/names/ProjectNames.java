@@ -233,8 +233,9 @@ public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>>
                                 SearchPath.qualified(SearchPath.schemaOf(found, schemas), renamed.value())));
             });
         }
-        meanings.entrySet().removeIf(meaning -> meaning.getValue()
-                .equals(meaning.getKey().last().value()));
+        meanings.entrySet()
+                .removeIf(meaning ->
+                        meaning.getValue().equals(meaning.getKey().last().value()));
         return meanings;
     }
 

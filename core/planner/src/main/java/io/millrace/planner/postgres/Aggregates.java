@@ -149,24 +149,19 @@ final class Aggregates {
         Value value = modifiers.isDistinct() && !arguments.get(0).type().hasSpellings()
                 ? casts.groupable(arguments.get(0))
                 : casts.resolved(arguments.get(0));
-        Value result =
-                switch (name) {
-                    case "count" ->
-                        skipping("COUNT", Type.INT8, modifiers.isDistinct() ? casts.identity(arguments.get(0)) : value);
-                    case "approx_count_distinct" ->
-                        placed(unplaced("COUNT", Type.INT8, passing(casts.identity(value))), true);
-                    case "sum" -> sum(value);
-                    case "avg" -> average(value);
-                    case "min", "max" -> extreme(name.toUpperCase(Locale.ROOT), value);
-                    case "bool_and", "every", "bool_or" ->
-                        skipping(
-                                name.equals("bool_or") ? "MAX" : "MIN",
-                                Type.BOOL,
-                                casts.implicit(arguments.get(0), Kind.BOOL));
-                    case "variance", "var_samp", "var_pop", "stddev", "stddev_samp", "stddev_pop" ->
-                        spread(name, value);
-                    default -> collects(name) ? collected(name, value, arguments) : ofPairs(name, arguments);
-                };
+        Value result = switch (name) {
+            case "count" ->
+                skipping("COUNT", Type.INT8, modifiers.isDistinct() ? casts.identity(arguments.get(0)) : value);
+            case "approx_count_distinct" -> placed(unplaced("COUNT", Type.INT8, passing(casts.identity(value))), true);
+            case "sum" -> sum(value);
+            case "avg" -> average(value);
+            case "min", "max" -> extreme(name.toUpperCase(Locale.ROOT), value);
+            case "bool_and", "every", "bool_or" ->
+                skipping(
+                        name.equals("bool_or") ? "MAX" : "MIN", Type.BOOL, casts.implicit(arguments.get(0), Kind.BOOL));
+            case "variance", "var_samp", "var_pop", "stddev", "stddev_samp", "stddev_pop" -> spread(name, value);
+            default -> collects(name) ? collected(name, value, arguments) : ofPairs(name, arguments);
+        };
         if (result == null) {
             throw Functions.noSuchForm(name, arguments, List.of());
         }

@@ -367,8 +367,11 @@ final class ExpressionBinder {
             throw new Invalid("An empty array needs a type", "For example: ARRAY[]::integer[].");
         } else if ((symbol.equals("in") || symbol.equals("is distinct from") || Operators.COMPARISONS.contains(symbol))
                 && children.stream().allMatch(rows()::isRow)) {
-            return binding.operators.connected("or", map(children.subList(1, children.size()), row -> rows().compare(
-                            symbol.equals("in") ? "=" : symbol, children.get(0), row)));
+            return binding.operators.connected(
+                    "or",
+                    map(
+                            children.subList(1, children.size()),
+                            row -> rows().compare(symbol.equals("in") ? "=" : symbol, children.get(0), row)));
         }
         if (Operators.COMPARISONS.contains(symbol) && children.stream().anyMatch(ExpressionBinder::isLogicalTime)) {
             return compareWithLogicalTime(symbol, children);

@@ -228,8 +228,9 @@ final class FromBinder {
                 renamed(rows, source.alias(), source.at()),
                 table == null
                         ? List.of()
-                        : map(table.key(), name -> rows.values()
-                                .get(table.type().getFieldIndex(name))),
+                        : map(
+                                table.key(),
+                                name -> rows.values().get(table.type().getFieldIndex(name))),
                 pairing);
     }
 

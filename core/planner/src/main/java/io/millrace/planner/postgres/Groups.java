@@ -113,12 +113,11 @@ final class Groups implements Aggregates.Placement {
 
     /** A group shows the least of the ways in which its rows write the key. */
     private Value spelling(Value key, Value given) {
-        Value written =
-                switch (given.kind()) {
-                    case ARRAY -> binding.casts.to(given, Kind.TEXT);
-                    case JSONB -> GenericFunctions.typed(given, given.type());
-                    default -> given;
-                };
+        Value written = switch (given.kind()) {
+            case ARRAY -> binding.casts.to(given, Kind.TEXT);
+            case JSONB -> GenericFunctions.typed(given, given.type());
+            default -> given;
+        };
         Column least = calls.computeIfAbsent(
                 Aggregates.unplaced("MIN", written.type(), written),
                 call -> context.column("min", call.result().type()));
@@ -290,9 +289,13 @@ final class Groups implements Aggregates.Placement {
                 value -> value.equals(call.filter()) ? rows.resolve(value) : rows.resolveWhere(value, conditions));
         Expression filter = resolved.filter();
         boolean isFiltered = !filter.equals(TRUE);
-        List<Expression> arguments = map(resolved.arguments(), value -> rows.column(
-                        isFiltered && !children(value).isEmpty() ? ifElse(filter, value, nullOf(value.type())) : value)
-                .reference());
+        List<Expression> arguments = map(
+                resolved.arguments(),
+                value -> rows.column(
+                                isFiltered && !children(value).isEmpty()
+                                        ? ifElse(filter, value, nullOf(value.type()))
+                                        : value)
+                        .reference());
         return new Aggregation(
                 call.result(),
                 call.function(),

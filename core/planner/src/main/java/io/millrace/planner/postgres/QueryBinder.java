@@ -231,16 +231,18 @@ final class QueryBinder {
 
     /** @param sides the values of each column have one type */
     Relation setOperation(SetOperationNode.Kind kind, boolean isAll, List<Block> sides) {
-        List<Relation> inputs =
-                map(sides, side -> side.withValues(map(side.values(), value -> value.castTo(value.type())))
+        List<Relation> inputs = map(
+                sides,
+                side -> side.withValues(map(side.values(), value -> value.castTo(value.type())))
                         .project(binding.context));
         List<Column> columns = map(range(sides.get(0).columns().size()), i -> {
             Column first = inputs.get(0).columns().get(i);
             return binding.context.column(
-                    first.name(), first.type().copy(inputs.stream().anyMatch(input -> input.columns()
-                            .get(i)
-                            .type()
-                            .isNullable())));
+                    first.name(),
+                    first.type()
+                            .copy(inputs.stream()
+                                    .anyMatch(input ->
+                                            input.columns().get(i).type().isNullable())));
         });
         return new Relation(new SetOperationNode(
                 kind, isAll, map(inputs, Relation::node), map(inputs, Relation::columns), columns));
@@ -267,8 +269,9 @@ final class QueryBinder {
 
     List<List<Value>> rows(Query.Values values) {
         ExpressionBinder expressions = new ExpressionBinder(binding, scope, "VALUES", null);
-        return map(values.rows(), row -> new RowValues(binding, scope, expressions)
-                .values(new Expr.Operator(values.at(), "row", row)));
+        return map(
+                values.rows(),
+                row -> new RowValues(binding, scope, expressions).values(new Expr.Operator(values.at(), "row", row)));
     }
 
     /** @param rows the values of each column have one type */
@@ -292,8 +295,10 @@ final class QueryBinder {
                         literal.get(0),
                         (i, first) -> binding.context.column(
                                 "column" + (i + 1),
-                                first.type().flink().copy(literal.stream().anyMatch(row -> row.get(i)
-                                        .isNullable()))));
+                                first.type()
+                                        .flink()
+                                        .copy(literal.stream()
+                                                .anyMatch(row -> row.get(i).isNullable()))));
                 parts.add(new Block(
                         new ValuesNode(columns, map(literal, row -> map(row, value -> (Literal) value.expression()))),
                         Field.of(columns)));

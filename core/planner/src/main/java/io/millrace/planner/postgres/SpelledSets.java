@@ -40,9 +40,11 @@ final class SpelledSets {
                         operation.operator().equals("INTERSECT") ? JoinType.SEMI : JoinType.ANTI,
                         first.block.rows(),
                         second.block.rows(),
-                        Scalars.and(zip(first.keys, second.keys, (one, other) -> BuiltIns.test(
-                                        "IS NOT DISTINCT FROM", one, other)
-                                .expression()))),
+                        Scalars.and(zip(
+                                first.keys,
+                                second.keys,
+                                (one, other) -> BuiltIns.test("IS NOT DISTINCT FROM", one, other)
+                                        .expression()))),
                 first.block.columns());
         return operation.isAll() ? kept : kept.distinct(binding);
     }

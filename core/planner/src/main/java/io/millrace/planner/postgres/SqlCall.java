@@ -120,8 +120,8 @@ final class SqlCall {
             Binding body = binding.forBody(match.function(), call.at());
             List<Argument> arguments = parameters(body, given, keepsConstants);
             Value result = asExpression(body, arguments)
-                    .orElseGet(
-                            () -> binding.defer(() -> subqueries.scalar(asOneColumn(rows(keepsConstants, List.of())))));
+                    .orElseGet(() ->
+                            binding.defer(() -> subqueries.scalar(asOneColumn(rows(keepsConstants, List.of())))));
             return collated(
                     definition.isStrict() && !arguments.isEmpty()
                             ? BuiltIns.choice(

@@ -30,9 +30,13 @@ final class TableFunctions {
     static Block prediction(Binding binding, Source.Prediction call, Block input) {
         List<String> path = Binding.flinkPath(call.model().parts());
         String name = String.join(".", path);
-        Catalog.Model model = binding.catalog.model(path).orElseThrow(() -> call.model()
-                .at()
-                .error("Model '" + name + "' does not exist", Binding.hintFor(name, binding.catalog.modelNames())));
+        Catalog.Model model = binding.catalog
+                .model(path)
+                .orElseThrow(() -> call.model()
+                        .at()
+                        .error(
+                                "Model '" + name + "' does not exist",
+                                Binding.hintFor(name, binding.catalog.modelNames())));
         if (call.features().size() != model.inputNames().size()) {
             throw call.model()
                     .at()

@@ -100,13 +100,12 @@ final class TimeWindows {
 
     private Block closing(Block table, Value time) {
         List<Long> millis = append(map(lengths, micros -> micros / 1000), 0L);
-        WindowSpec window =
-                switch (source.call().name()) {
-                    case "tumble" -> new WindowSpec.Tumbling(millis.get(0), millis.get(1));
-                    case "hop" -> new WindowSpec.Hopping(millis.get(1), millis.get(0), millis.get(2));
-                    case "cumulate" -> new WindowSpec.Cumulative(millis.get(1), millis.get(0), millis.get(2));
-                    default -> new WindowSpec.Session(millis.get(0), List.of());
-                };
+        WindowSpec window = switch (source.call().name()) {
+            case "tumble" -> new WindowSpec.Tumbling(millis.get(0), millis.get(1));
+            case "hop" -> new WindowSpec.Hopping(millis.get(1), millis.get(0), millis.get(2));
+            case "cumulate" -> new WindowSpec.Cumulative(millis.get(1), millis.get(0), millis.get(2));
+            default -> new WindowSpec.Session(millis.get(0), List.of());
+        };
         Rows rows = new Rows(binding, table.rows());
         List<Column> keys = rows.keys(partition(table));
         TimeWindowNode.Bounds bounds =

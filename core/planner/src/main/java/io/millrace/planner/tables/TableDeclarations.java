@@ -87,8 +87,10 @@ public final class TableDeclarations {
                                 TimestampKind.ROWTIME, column.getDataType().getLogicalType())))
                         : column)
                 .toList();
-        BoundExpression value = new BoundExpression(watermark.value(), watermark.sql(), () -> flink.getParser()
-                .parseSqlExpression(watermark.sql(), row, time));
+        BoundExpression value = new BoundExpression(
+                watermark.value(),
+                watermark.sql(),
+                () -> flink.getParser().parseSqlExpression(watermark.sql(), row, time));
         return new ResolvedSchema(
                 columns,
                 List.of(WatermarkSpec.of(watermark.column(), value)),

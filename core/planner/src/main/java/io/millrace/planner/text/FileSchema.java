@@ -145,8 +145,9 @@ public final class FileSchema {
             warn(statement, create.notices());
         } else if (parsed instanceof SchemaStatement.DropIndexes drop) {
             indexes.removeIf(index -> drop.names().contains(index.definition.qualifiedName()));
-            tables.values().forEach(table -> drop.of(table.definition)
-                    .forEach(index -> change(table, each -> each.drop(index))));
+            tables.values()
+                    .forEach(table ->
+                            drop.of(table.definition).forEach(index -> change(table, each -> each.drop(index))));
         } else if (parsed instanceof SchemaStatement.CreateSequence create) {
             if (sequences.putIfAbsent(created(create.name()), create.options()) != null && !create.isConditional()) {
                 throw create.at().error("Sequence '" + create.name() + "' already exists", null);

@@ -87,14 +87,13 @@ public final class StatementNames {
                 && statement.members().isEmpty();
         for (int i = 1; isDefinition && i < Math.min(tokens.size(), 6); i++) {
             String word = upper(tokens.get(i));
-            Kind kind =
-                    switch (word) {
-                        case "TABLE", "VIEW" -> Kind.RELATION;
-                        case "FUNCTION" -> Kind.FUNCTION;
-                        case "MODEL" -> Kind.MODEL;
-                        case "TYPE", "DOMAIN", "COLLATION" -> i == 1 ? Kind.TYPE : null;
-                        default -> null;
-                    };
+            Kind kind = switch (word) {
+                case "TABLE", "VIEW" -> Kind.RELATION;
+                case "FUNCTION" -> Kind.FUNCTION;
+                case "MODEL" -> Kind.MODEL;
+                case "TYPE", "DOMAIN", "COLLATION" -> i == 1 ? Kind.TYPE : null;
+                default -> null;
+            };
             if (kind != null) {
                 return statement
                         .pathAfter(word)
@@ -132,8 +131,9 @@ public final class StatementNames {
                     .toList();
         }
         List<Mention> uses = new ArrayList<>();
-        writtenUses(statement).forEach(use -> mention(statement, use.kind(), use.path(), use.last())
-                .ifPresent(uses::add));
+        writtenUses(statement)
+                .forEach(use ->
+                        mention(statement, use.kind(), use.path(), use.last()).ifPresent(uses::add));
         subject(statement).ifPresent(own -> uses.removeIf(use -> use.position().equals(own.position())));
         uses.addAll(FunctionBodies.uses(statement));
         return uses;

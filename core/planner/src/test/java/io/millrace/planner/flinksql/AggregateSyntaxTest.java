@@ -63,8 +63,9 @@ class AggregateSyntaxTest {
         String json = plan("SELECT s, MEDIAN(n), SUM(COUNT(*)) OVER () FROM t GROUP BY s");
 
         assertThat(FlinkLimits.of(PlanReader.read(json), sink -> false))
-                .satisfiesExactly(limit -> assertThat(limit).contains("PERCENTILE_CONT"), limit -> assertThat(limit)
-                        .contains("OVER window"));
+                .satisfiesExactly(
+                        limit -> assertThat(limit).contains("PERCENTILE_CONT"),
+                        limit -> assertThat(limit).contains("OVER window"));
     }
 
     /** The mark would change its fingerprint, and the operator that has its state. */

@@ -155,10 +155,12 @@ final class TableImport {
             List<TableColumn> columns =
                     trees.plan.tables().columns(sink.contextResolvedTable().getResolvedSchema());
             return new SinkAbility.WritingMetadata(
-                    matching(connector.listWritableMetadata().keySet(), key -> columns.stream()
-                            .anyMatch(column -> column instanceof TableColumn.Metadata metadata
-                                    && !metadata.isVirtual()
-                                    && metadata.metadataKey().equals(key))),
+                    matching(
+                            connector.listWritableMetadata().keySet(),
+                            key -> columns.stream()
+                                    .anyMatch(column -> column instanceof TableColumn.Metadata metadata
+                                            && !metadata.isVirtual()
+                                            && metadata.metadataKey().equals(key))),
                     consumed);
         }
         throw new FlinkOnlyException("row-level changes to table " + sink.contextResolvedTable());

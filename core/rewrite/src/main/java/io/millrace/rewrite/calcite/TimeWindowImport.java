@@ -111,12 +111,11 @@ final class TimeWindowImport {
                     "A time window takes positive, constant intervals of days or less",
                     "Write one such as INTERVAL '30' DAY.");
         });
-        WindowSpec window =
-                switch (call.getKind()) {
-                    case TUMBLE -> new WindowSpec.Tumbling(sizes.get(0), 0);
-                    case HOP -> new WindowSpec.Hopping(sizes.get(1), sizes.get(0), 0);
-                    default -> new WindowSpec.Session(sizes.get(0), List.of());
-                };
+        WindowSpec window = switch (call.getKind()) {
+            case TUMBLE -> new WindowSpec.Tumbling(sizes.get(0), 0);
+            case HOP -> new WindowSpec.Hopping(sizes.get(1), sizes.get(0), 0);
+            default -> new WindowSpec.Session(sizes.get(0), List.of());
+        };
         List<Assignment> computed = new ArrayList<>();
         Column column = trees.context.columnFor(time, rows.columns(), computed);
         return new TimeWindowNode(rows.extend(computed), window, column, List.of(), bounds, true);

@@ -176,20 +176,19 @@ final class AggregateMaker {
     /** Calls that round, whose argument may fail, or that must be refused because they read the clock. */
     private Field hostile(Query from) {
         String number = expressions.of(Field.DOUBLE, from, 1);
-        String call =
-                switch (choices.below(8)) {
-                    case 1 -> choices.pick(List.of("STDDEV_SAMP(", "VAR_POP(")) + number + ")";
-                    case 2 ->
-                        choices.pick(List.of("COVAR_POP(", "CORR(", "REGR_SLOPE(")) + number + ", "
-                                + expressions.of(Field.INT, from, 1) + ")";
-                    case 3 -> choices.pick(List.of("MEDIAN(", "MODE(", "MIN(", "MAX(")) + number + ")";
-                    case 4 ->
-                        "CAST(SUM("
-                                + expressions.of(choices.pick(List.of(Field.INT, Field.BIGINT, Field.DECIMAL)), from, 1)
-                                + ") AS DOUBLE)";
-                    case 5 -> "SUM(" + (choices.chance(70) ? "CAST(UNIX_TIMESTAMP() AS DOUBLE)" : number) + ")";
-                    default -> choices.pick(List.of("SUM(", "AVG(")) + number + ")";
-                };
+        String call = switch (choices.below(8)) {
+            case 1 -> choices.pick(List.of("STDDEV_SAMP(", "VAR_POP(")) + number + ")";
+            case 2 ->
+                choices.pick(List.of("COVAR_POP(", "CORR(", "REGR_SLOPE(")) + number + ", "
+                        + expressions.of(Field.INT, from, 1) + ")";
+            case 3 -> choices.pick(List.of("MEDIAN(", "MODE(", "MIN(", "MAX(")) + number + ")";
+            case 4 ->
+                "CAST(SUM("
+                        + expressions.of(choices.pick(List.of(Field.INT, Field.BIGINT, Field.DECIMAL)), from, 1)
+                        + ") AS DOUBLE)";
+            case 5 -> "SUM(" + (choices.chance(70) ? "CAST(UNIX_TIMESTAMP() AS DOUBLE)" : number) + ")";
+            default -> choices.pick(List.of("SUM(", "AVG(")) + number + ")";
+        };
         return new Field(call, Field.DOUBLE, true);
     }
 
@@ -206,21 +205,20 @@ final class AggregateMaker {
         String distinct = choices.chance(20) ? "DISTINCT " : "";
         String name = field.name();
         boolean isNumeric = field.isNumeric();
-        Field call =
-                switch (choices.below(7)) {
-                    case 1 -> new Field("COUNT(" + distinct + name + ")", Field.BIGINT, false);
-                    case 2 -> new Field("MIN(" + name + ")", field.type(), true);
-                    case 3 -> new Field("MAX(" + name + ")", field.type(), true);
-                    case 4, 5 ->
-                        isNumeric
-                                ? new Field("SUM(" + distinct + name + ")", field.type(), true)
-                                : new Field("COUNT(" + distinct + name + ")", Field.BIGINT, false);
-                    case 6 ->
-                        isNumeric
-                                ? new Field("AVG(" + distinct + "CAST(" + name + " AS DOUBLE))", Field.DOUBLE, true)
-                                : new Field("MAX(" + name + ")", field.type(), true);
-                    default -> choices.chance(50) ? ordered(field, from) : new Field("COUNT(*)", Field.BIGINT, false);
-                };
+        Field call = switch (choices.below(7)) {
+            case 1 -> new Field("COUNT(" + distinct + name + ")", Field.BIGINT, false);
+            case 2 -> new Field("MIN(" + name + ")", field.type(), true);
+            case 3 -> new Field("MAX(" + name + ")", field.type(), true);
+            case 4, 5 ->
+                isNumeric
+                        ? new Field("SUM(" + distinct + name + ")", field.type(), true)
+                        : new Field("COUNT(" + distinct + name + ")", Field.BIGINT, false);
+            case 6 ->
+                isNumeric
+                        ? new Field("AVG(" + distinct + "CAST(" + name + " AS DOUBLE))", Field.DOUBLE, true)
+                        : new Field("MAX(" + name + ")", field.type(), true);
+            default -> choices.chance(50) ? ordered(field, from) : new Field("COUNT(*)", Field.BIGINT, false);
+        };
         return choices.chance(12)
                 ? call.named(call.name() + " FILTER (WHERE " + expressions.condition(from, 1) + ")")
                 : call;

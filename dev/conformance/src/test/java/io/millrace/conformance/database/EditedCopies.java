@@ -31,8 +31,9 @@ final class EditedCopies {
 
     /** The query itself if it has no such detail. */
     static String united(String sql, Choices choices) {
-        String common = BY_DIALECT.matcher(sql).replaceAll(part -> "_"
-                .repeat(part.group().length()));
+        String common = BY_DIALECT
+                .matcher(sql)
+                .replaceAll(part -> "_".repeat(part.group().length()));
         List<String> copies = new ArrayList<>();
         for (Edit edit : EDITS) {
             List<MatchResult> places =

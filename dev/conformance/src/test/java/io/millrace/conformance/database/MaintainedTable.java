@@ -136,8 +136,9 @@ final class MaintainedTable {
 
     private IntStream keyFirst() {
         return IntStream.concat(
-                IntStream.of(key), IntStream.range(0, table.columns().size()).filter(column -> IntStream.of(key)
-                        .noneMatch(other -> other == column)));
+                IntStream.of(key),
+                IntStream.range(0, table.columns().size())
+                        .filter(column -> IntStream.of(key).noneMatch(other -> other == column)));
     }
 
     private List<@Nullable Object> keyOf(Row row) {

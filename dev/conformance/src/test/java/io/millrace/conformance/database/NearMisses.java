@@ -56,10 +56,12 @@ final class NearMisses {
         @SafeVarargs
         @SuppressWarnings("varargs")
         Kind(List<String>... groups) {
-            this(word(List.of(groups).stream().flatMap(List::stream).toList()), found -> List.of(groups).stream()
-                    .filter(group -> group.contains(found))
-                    .findFirst()
-                    .orElseThrow());
+            this(
+                    word(List.of(groups).stream().flatMap(List::stream).toList()),
+                    found -> List.of(groups).stream()
+                            .filter(group -> group.contains(found))
+                            .findFirst()
+                            .orElseThrow());
         }
 
         private static String word(List<String> words) {

@@ -178,7 +178,8 @@ class PlanCorrectionsTest {
                 IntStream.rangeClosed(1, 20).mapToObj(subquery::formatted).collect(Collectors.joining()));
         // Shared nodes are read on exponentially many paths, so nothing may follow each of them.
         Plan plan = assertTimeoutPreemptively(
-                Duration.ofSeconds(60), () -> new MaintainedTable(session, "v", sql, InputTables.ALL)
+                Duration.ofSeconds(60),
+                () -> new MaintainedTable(session, "v", sql, InputTables.ALL)
                         .version()
                         .plan());
         assertThat(plan.nodes()).hasSizeBetween(20, 20 * 20);

@@ -157,8 +157,11 @@ class PostgresQueriesTest {
                 return;
             }
             if (WAYS.contains("view")) {
-                check(query, "view, " + cut, answer, () -> new PostgresView(session, query, PostgresTables.WITH_TYPED)
-                        .result(data, cut, seed));
+                check(
+                        query,
+                        "view, " + cut,
+                        answer,
+                        () -> new PostgresView(session, query, PostgresTables.WITH_TYPED).result(data, cut, seed));
             }
             if (WAYS.contains("port") && !ENGINE_FRAME.matcher(query).find()) {
                 check(query, "port", answer, () -> port.result(query, true));

@@ -92,8 +92,9 @@ final class QueryMaker {
     /** A recursive table cannot use outer columns, and its recursive term cannot have every operator. */
     private Query recursion(int depth) {
         SubqueryMaker ofTables = new SubqueryMaker(choices, any -> names.aliased(choices.pick(tables)), names);
-        return within(NO_COLUMNS, () -> new RecursionMaker(choices, tables, names, expressions, ofTables)
-                .from(filtered(item(depth))));
+        return within(
+                NO_COLUMNS,
+                () -> new RecursionMaker(choices, tables, names, expressions, ofTables).from(filtered(item(depth))));
     }
 
     // ---- subqueries
@@ -376,31 +377,30 @@ final class QueryMaker {
         Field field = choices.pick(query.fields());
         Field by = choices.pick(query.fields());
         String order = choices.chance(8) ? order(query) : by.name();
-        Field result =
-                switch (choices.below(11)) {
-                    case 1 -> new Field("COUNT(" + field.name() + ")", Field.BIGINT, false);
-                    case 8, 9, 10 -> {
-                        order = order(query); // as below
-                        String values = by.name() + Dialects.of("", " IGNORE NULLS");
-                        yield choices.pick(List.of(
-                                new Field("ROW_NUMBER()", Field.BIGINT, false),
-                                new Field("LEAD(" + by.name() + ")", by.type(), true),
-                                new Field("FIRST_VALUE(" + values + ")", by.type(), true),
-                                new Field("LAST_VALUE(" + values + ")", by.type(), true)));
-                    }
-                    case 2, 3 ->
-                        field.isNumeric()
-                                ? new Field("SUM(" + field.name() + ")", field.type(), true)
-                                : new Field("MAX(" + field.name() + ")", field.type(), true);
-                    case 4 -> new Field("RANK()", Field.BIGINT, false);
-                    case 5 -> new Field("DENSE_RANK()", Field.BIGINT, false);
-                    case 6 -> {
-                        order = order(query); // of rows that tie, any may be the one before
-                        yield new Field("LAG(" + by.name() + ")", by.type(), true);
-                    }
-                    case 7 -> new Field("MIN(" + field.name() + ")", field.type(), true);
-                    default -> new Field("COUNT(*)", Field.BIGINT, false);
-                };
+        Field result = switch (choices.below(11)) {
+            case 1 -> new Field("COUNT(" + field.name() + ")", Field.BIGINT, false);
+            case 8, 9, 10 -> {
+                order = order(query); // as below
+                String values = by.name() + Dialects.of("", " IGNORE NULLS");
+                yield choices.pick(List.of(
+                        new Field("ROW_NUMBER()", Field.BIGINT, false),
+                        new Field("LEAD(" + by.name() + ")", by.type(), true),
+                        new Field("FIRST_VALUE(" + values + ")", by.type(), true),
+                        new Field("LAST_VALUE(" + values + ")", by.type(), true)));
+            }
+            case 2, 3 ->
+                field.isNumeric()
+                        ? new Field("SUM(" + field.name() + ")", field.type(), true)
+                        : new Field("MAX(" + field.name() + ")", field.type(), true);
+            case 4 -> new Field("RANK()", Field.BIGINT, false);
+            case 5 -> new Field("DENSE_RANK()", Field.BIGINT, false);
+            case 6 -> {
+                order = order(query); // of rows that tie, any may be the one before
+                yield new Field("LAG(" + by.name() + ")", by.type(), true);
+            }
+            case 7 -> new Field("MIN(" + field.name() + ")", field.type(), true);
+            default -> new Field("COUNT(*)", Field.BIGINT, false);
+        };
         Field named = result.named(names.column());
         List<Field> fields = new ArrayList<>(query.fields());
         fields.add(named);

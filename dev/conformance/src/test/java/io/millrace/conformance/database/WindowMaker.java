@@ -42,24 +42,23 @@ final class WindowMaker {
         Field field = choices.pick(input.fields());
         String window = " OVER (" + partition(input) + "ORDER BY " + order;
         int number = 1 + choices.below(3);
-        Field call =
-                switch (choices.below(8)) {
-                    case 1 -> new Field("NTH_VALUE(" + field.name() + ", " + number + ")", field.type(), true);
-                    case 2 ->
-                        new Field(
-                                choices.pick(List.of("FIRST_VALUE(", "LAST_VALUE(")) + field.name()
-                                        + Dialects.of("", " IGNORE NULLS") + ")",
-                                field.type(),
-                                true);
-                    case 3 -> new Field("NTILE(" + number + ")", Field.BIGINT, false);
-                    case 4 ->
-                        new Field(
-                                choices.pick(List.of("LAG(", "LEAD(")) + field.name() + ", " + number + ")",
-                                field.type(),
-                                true);
-                    case 5 -> withDefault(input, field, number);
-                    default -> aggregate(field);
-                };
+        Field call = switch (choices.below(8)) {
+            case 1 -> new Field("NTH_VALUE(" + field.name() + ", " + number + ")", field.type(), true);
+            case 2 ->
+                new Field(
+                        choices.pick(List.of("FIRST_VALUE(", "LAST_VALUE(")) + field.name()
+                                + Dialects.of("", " IGNORE NULLS") + ")",
+                        field.type(),
+                        true);
+            case 3 -> new Field("NTILE(" + number + ")", Field.BIGINT, false);
+            case 4 ->
+                new Field(
+                        choices.pick(List.of("LAG(", "LEAD(")) + field.name() + ", " + number + ")",
+                        field.type(),
+                        true);
+            case 5 -> withDefault(input, field, number);
+            default -> aggregate(field);
+        };
         boolean hasFrame = !call.name().matches("(NTILE|LAG|LEAD).*");
         String value = call.name() + window + (hasFrame ? frame("ROWS") : "") + ")";
         // The planner answers this test by itself if it takes the call for NOT NULL.
@@ -67,12 +66,11 @@ final class WindowMaker {
     }
 
     private Field withDefault(Query input, Field field, int offset) {
-        String fallback =
-                switch (choices.below(3)) {
-                    case 1 -> choices.pick(input.of(field.type())).name();
-                    case 2 -> field.isNumeric() ? choices.pick(List.of("7", "7.0")) : field.name();
-                    default -> new ExpressionMaker(choices, false).literal(field.type());
-                };
+        String fallback = switch (choices.below(3)) {
+            case 1 -> choices.pick(input.of(field.type())).name();
+            case 2 -> field.isNumeric() ? choices.pick(List.of("7", "7.0")) : field.name();
+            default -> new ExpressionMaker(choices, false).literal(field.type());
+        };
         return new Field(
                 choices.pick(List.of("LAG(", "LEAD(")) + field.name() + ", " + offset + ", " + fallback + ")",
                 field.type(),

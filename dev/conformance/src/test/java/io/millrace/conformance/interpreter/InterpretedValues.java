@@ -100,8 +100,9 @@ final class InterpretedValues {
         RowType type = RowType.of(map(arguments, Expression::type).toArray(LogicalType[]::new));
         BatchBuilder input = new BatchBuilder(type);
         input.append(GenericRowData.of(evaluate(arguments, row).toArray()));
-        Batch result = CALLS.computeIfAbsent(shape, key -> COMPILER.compileCalc(type, List.of(shape), null)
-                        .newInstance())
+        Batch result = CALLS.computeIfAbsent(
+                        shape,
+                        key -> COMPILER.compileCalc(type, List.of(shape), null).newInstance())
                 .apply(input.build(), EvaluationContext.of(0, EvaluationContext.NO_WATERMARK));
         Object value = Values.get(result.column(0), call.type(), 0);
         return value instanceof StringData text ? StringData.fromString(text.toString()) : value;

@@ -246,13 +246,12 @@ final class QueryGenerator {
 
     private static String windowed(Relation input, String function) {
         String time = "(SELECT * FROM TABLE(%s(TABLE t_in, DESCRIPTOR(" + input.rowtime() + "), %s)))";
-        String sizes =
-                switch (function) {
-                    case "HOP" -> "INTERVAL '5' SECOND, INTERVAL '10' SECOND";
-                    case "SESSION" -> "INTERVAL '4' SECOND";
-                    case "CUMULATE" -> "INTERVAL '5' SECOND, INTERVAL '20' SECOND";
-                    default -> "INTERVAL '10' SECOND";
-                };
+        String sizes = switch (function) {
+            case "HOP" -> "INTERVAL '5' SECOND, INTERVAL '10' SECOND";
+            case "SESSION" -> "INTERVAL '4' SECOND";
+            case "CUMULATE" -> "INTERVAL '5' SECOND, INTERVAL '20' SECOND";
+            default -> "INTERVAL '10' SECOND";
+        };
         return time.formatted(function, sizes).replace("TABLE t_in", "(" + input.sql() + ")");
     }
 

@@ -59,9 +59,11 @@ class CdcContractTest {
 
         @Override
         void discardLog() throws Exception {
-            Await.until("the slot is dropped", () -> execute(
-                            "SELECT count(pg_drop_replication_slot(slot_name)) FROM pg_replication_slots WHERE NOT active")
-                    .equals("1"));
+            Await.until(
+                    "the slot is dropped",
+                    () -> execute(
+                                    "SELECT count(pg_drop_replication_slot(slot_name)) FROM pg_replication_slots WHERE NOT active")
+                            .equals("1"));
         }
     }
 

@@ -113,8 +113,10 @@ class KafkaSourceContractTest extends SourceContract {
             open.beginTransaction();
             open.send(new ProducerRecord<>("blocked", 0, null, "{}")).get();
             append("blocked", List.of(amounts(1, 2, 3)));
-            Await.until("the lag counts them", () -> pipeline.counters().lag().values().stream()
-                    .anyMatch(lag -> lag.getOrDefault("blocked-0", 0L) >= 3));
+            Await.until(
+                    "the lag counts them",
+                    () -> pipeline.counters().lag().values().stream()
+                            .anyMatch(lag -> lag.getOrDefault("blocked-0", 0L) >= 3));
             open.abortTransaction();
         }
     }

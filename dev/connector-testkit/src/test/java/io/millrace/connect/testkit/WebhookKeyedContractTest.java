@@ -98,9 +98,10 @@ class WebhookKeyedContractTest extends KeyedSinkContract implements KillContract
 
     @Override
     public Log createLog(Path folder) {
-        return new Log(create("log"), false, () -> accepted.stream()
-                .map(JsonNode::toString)
-                .toList());
+        return new Log(
+                create("log"),
+                false,
+                () -> accepted.stream().map(JsonNode::toString).toList());
     }
 
     @Test

@@ -35,8 +35,10 @@ final class HeldResources {
     private static List<Resource> threads() {
         return Thread.getAllStackTraces().entrySet().stream()
                 .map(entry -> new Resource(
-                        Kind.THREAD, entry.getKey().getName(), entry.getKey().getId(), () -> Arrays.stream(
-                                        entry.getValue())
+                        Kind.THREAD,
+                        entry.getKey().getName(),
+                        entry.getKey().getId(),
+                        () -> Arrays.stream(entry.getValue())
                                 .map(frame -> "\n\tat " + frame)
                                 .collect(Collectors.joining())))
                 .toList();

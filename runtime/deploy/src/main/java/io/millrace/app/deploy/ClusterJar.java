@@ -105,8 +105,9 @@ final class ClusterJar {
             return;
         }
         if (connector.mayUseBuckets() || options.values().stream().anyMatch(FileLocation::isInBucket)) {
-            FileLocation.bucketProvider().ifPresent(provider -> jar.with(FileSystemProvider.class, provider.getClass())
-                    .withClassIn(AWS_ROLES));
+            FileLocation.bucketProvider()
+                    .ifPresent(provider -> jar.with(FileSystemProvider.class, provider.getClass())
+                            .withClassIn(AWS_ROLES));
         }
         // Those of Kafka are no services; the engine has them anyway.
         ServiceLoader.load(Connector.class, userClasses).stream()

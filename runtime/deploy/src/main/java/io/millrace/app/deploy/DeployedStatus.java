@@ -34,14 +34,13 @@ final class DeployedStatus {
         PipelineStatus status = seen.status();
         // Read after the cluster's answer, because an operation records its intent before it stops a job.
         JobOperation.Goal goal = JobOperation.goalFor(project, deployment);
-        boolean isBeingReplaced =
-                switch (status.state()) {
-                    case RUNNING -> !link.isOf(deployment);
-                    case STOPPING, STOPPED, FINISHED -> goal == JobOperation.Goal.RUN && !link.hasEnded();
-                    // A job is recorded before it is submitted.
-                    case FAILED -> goal == JobOperation.Goal.RUN && seen.job() == null;
-                    default -> false;
-                };
+        boolean isBeingReplaced = switch (status.state()) {
+            case RUNNING -> !link.isOf(deployment);
+            case STOPPING, STOPPED, FINISHED -> goal == JobOperation.Goal.RUN && !link.hasEnded();
+            // A job is recorded before it is submitted.
+            case FAILED -> goal == JobOperation.Goal.RUN && seen.job() == null;
+            default -> false;
+        };
         if (isBeingReplaced) {
             return status.with(State.STARTING, null);
         } else if (status.state() == State.FINISHED && goal == JobOperation.Goal.NONE && link.hasOpenInput()) {

@@ -109,8 +109,11 @@ public final class EarlierJob {
         tables(CompiledPlanJson.parseExact(fresh.planJson()))
                 .forEach(table -> options.put(table.path("identifier"), CompiledPlanJson.optionsOf(table)));
         CompiledPlanJson plan = CompiledPlanJson.parseExact(deployed);
-        tables(plan).forEach(table -> table.withObjectProperty("resolvedTable")
-                .set("options", options.getOrDefault(table.path("identifier"), CompiledPlanJson.optionsOf(table))));
+        tables(plan)
+                .forEach(table -> table.withObjectProperty("resolvedTable")
+                        .set(
+                                "options",
+                                options.getOrDefault(table.path("identifier"), CompiledPlanJson.optionsOf(table))));
         PlannedScript stored = fresh.withPlan(plan.toJson());
         StateMapping mapping = runtime.map(stored, fresh);
         return mapping != null

@@ -177,8 +177,9 @@ final class JobFiles {
     }
 
     boolean isEdited(Map<String, PlannedScript> scripts) {
-        return started().stream().anyMatch(job -> folder.spec(job).pipelines().stream()
-                .anyMatch(old -> !isSame(old.script(), scripts.get(old.name()))));
+        return started().stream()
+                .anyMatch(job -> folder.spec(job).pipelines().stream()
+                        .anyMatch(old -> !isSame(old.script(), scripts.get(old.name()))));
     }
 
     private static boolean isSame(PlannedScript old, @Nullable PlannedScript next) {

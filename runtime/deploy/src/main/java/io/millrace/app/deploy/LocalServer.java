@@ -93,9 +93,10 @@ record LocalServer(
     }
 
     private static Optional<LocalServer> running(Path project) {
-        return read(project).filter(server -> FolderClaim.find(project)
-                .filter(place -> place.pid() == server.pid())
-                .isPresent());
+        return read(project)
+                .filter(server -> FolderClaim.find(project)
+                        .filter(place -> place.pid() == server.pid())
+                        .isPresent());
     }
 
     /** A digest of all that a job of this process depends on, besides the project's files and the addresses, which a restart may change. */

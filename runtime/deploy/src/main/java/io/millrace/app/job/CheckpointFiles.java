@@ -71,8 +71,9 @@ final class CheckpointFiles {
             confirmed.putAll(files);
             handle.getPrivateState().forEach(file -> files.put(file.getLocalPath(), file.getHandle()));
             try (InputStream index = handle.getMetaDataStateHandle().openInputStream()) {
-                store.restore(index, name -> Objects.requireNonNull(files.get(name), name)
-                        .openInputStream());
+                store.restore(
+                        index,
+                        name -> Objects.requireNonNull(files.get(name), name).openInputStream());
             }
         }
     }

@@ -184,11 +184,12 @@ public record JobSpec(
 
     public boolean hasSameCandidates(JobSpec other) {
         return allNames().equals(other.allNames())
-                && IntStream.range(0, candidates.size()).allMatch(index -> candidates
-                        .get(index)
-                        .script()
-                        .sql()
-                        .equals(other.candidates.get(index).script().sql()));
+                && IntStream.range(0, candidates.size())
+                        .allMatch(index -> candidates
+                                .get(index)
+                                .script()
+                                .sql()
+                                .equals(other.candidates.get(index).script().sql()));
     }
 
     /** The options of Flink that its scripts set; of two values, the later one. */

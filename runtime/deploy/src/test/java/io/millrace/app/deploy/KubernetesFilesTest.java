@@ -110,16 +110,15 @@ class KubernetesFilesTest {
     /** As the API server of Kubernetes checks it, which also drops fields that it does not know. */
     private static void check(JsonNode value, JsonNode schema, String place, List<String> problems) {
         String type = schema.path("type").asText();
-        boolean fits =
-                switch (type) {
-                    case "object" -> value.isObject();
-                    case "array" -> value.isArray();
-                    case "string" -> value.isTextual();
-                    case "integer" -> value.isIntegralNumber();
-                    case "number" -> value.isNumber();
-                    case "boolean" -> value.isBoolean();
-                    default -> true;
-                };
+        boolean fits = switch (type) {
+            case "object" -> value.isObject();
+            case "array" -> value.isArray();
+            case "string" -> value.isTextual();
+            case "integer" -> value.isIntegralNumber();
+            case "number" -> value.isNumber();
+            case "boolean" -> value.isBoolean();
+            default -> true;
+        };
         if (!fits) {
             problems.add(place + ": " + value + " is no " + type);
         } else if (schema.has("enum") && !schema.path("enum").toString().contains(value.toString())) {

@@ -224,9 +224,10 @@ public final class OfflineProject {
                 .filter(each ->
                         each.isInUse() && tables.contains(each.place().name().text()))
                 .forEach(each -> all.add(catalog.fileOf(each).path()));
-        Map<String, Diagnostic> errors = planFiles(all, script -> script.tables().stream()
-                .filter(PlannedTable::isServed)
-                .forEach(this::checkServed));
+        Map<String, Diagnostic> errors = planFiles(
+                all,
+                script ->
+                        script.tables().stream().filter(PlannedTable::isServed).forEach(this::checkServed));
         ProjectPolicies declared = readPolicies();
         for (SqlError error : Stream.concat(declared.errors().stream(), declared.check(served).stream())
                 .toList()) {
@@ -497,9 +498,10 @@ public final class OfflineProject {
         SqlSession session = new SqlSession(options);
         session.know(catalog.definitions());
         for (SqlStatement view : views) {
-            StatementNames.subject(view).ifPresent(name -> describe(session, name)
-                    .filter(error -> unchecked.contains(view.position()))
-                    .ifPresent(error -> addError(error, name.position())));
+            StatementNames.subject(view)
+                    .ifPresent(name -> describe(session, name)
+                            .filter(error -> unchecked.contains(view.position()))
+                            .ifPresent(error -> addError(error, name.position())));
         }
         views.forEach(view -> session.differencesOf(view).forEach(this::addWarning));
     }

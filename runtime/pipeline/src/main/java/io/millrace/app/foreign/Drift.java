@@ -35,9 +35,10 @@ public record Drift(Change change, String kind, String name, String path, boolea
 
     static Map<ProjectFile, ImportStamp> stamped(ProjectCatalog catalog, ForeignServer server) {
         Map<ProjectFile, ImportStamp> found = new LinkedHashMap<>();
-        catalog.files().forEach(file -> ImportStamp.of(file.source().text())
-                .filter(stamp -> stamp.server().equals(server.name()))
-                .ifPresent(stamp -> found.put(file, stamp)));
+        catalog.files()
+                .forEach(file -> ImportStamp.of(file.source().text())
+                        .filter(stamp -> stamp.server().equals(server.name()))
+                        .ifPresent(stamp -> found.put(file, stamp)));
         return found;
     }
 

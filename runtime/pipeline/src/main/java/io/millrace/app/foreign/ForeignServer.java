@@ -40,8 +40,10 @@ public record ForeignServer(
     /** The servers that a project imports from. */
     public static List<ForeignServer> of(ProjectCatalog catalog) {
         Map<String, List<Directive.ImportSchema>> byServer = new TreeMap<>();
-        catalog.imports().values().forEach(each -> byServer.computeIfAbsent(each.server(), name -> new ArrayList<>())
-                .add(each));
+        catalog.imports()
+                .values()
+                .forEach(each -> byServer.computeIfAbsent(each.server(), name -> new ArrayList<>())
+                        .add(each));
         return byServer.entrySet().stream()
                 .map(server -> new ForeignServer(
                         server.getKey(),

@@ -196,9 +196,11 @@ public final class ViewImport {
                 .forEach(stamp -> views.add(stamp.name()));
         Map<String, Set<String>> excluded = new TreeMap<>();
         for (String view : views) {
-            database.rights(view).ifPresent(rights -> rights.excluded()
-                    .forEach((role, reason) -> excluded.computeIfAbsent(role + " " + reason, first -> new TreeSet<>())
-                            .add(view)));
+            database.rights(view)
+                    .ifPresent(rights -> rights.excluded()
+                            .forEach((role, reason) -> excluded.computeIfAbsent(
+                                            role + " " + reason, first -> new TreeSet<>())
+                                    .add(view)));
         }
         return excluded;
     }
@@ -246,9 +248,11 @@ public final class ViewImport {
                 trials.add(view, null, false);
             }
         });
-        replaced(ImportStamp.FUNCTION).keySet().forEach(name -> database.overloads(name).stream()
-                .filter(function -> functions.obstacle(function) == null)
-                .forEach(functions::add));
+        replaced(ImportStamp.FUNCTION)
+                .keySet()
+                .forEach(name -> database.overloads(name).stream()
+                        .filter(function -> functions.obstacle(function) == null)
+                        .forEach(functions::add));
     }
 
     /** A function is not replaced if a view of the project would fail with the new one. */

@@ -108,11 +108,13 @@ final class ViewPolicies {
 
     private ImportedPolicy moved(ImportedPolicy policy, ViewLineage.Input input, View view) {
         String condition = new PrintedSql(policy.condition())
-                .movedTo(database.relation(input.relation()).name(), view.name(), column -> Optional.ofNullable(
-                                input.columns().get(column))
-                        .orElseThrow(() -> new NotEnforceableException(
-                                "Policy \"" + policy.name() + "\" needs the column " + column + " of "
-                                        + input.relation() + ", which " + view.name() + " does not have")));
+                .movedTo(
+                        database.relation(input.relation()).name(),
+                        view.name(),
+                        column -> Optional.ofNullable(input.columns().get(column))
+                                .orElseThrow(() -> new NotEnforceableException(
+                                        "Policy \"" + policy.name() + "\" needs the column " + column + " of "
+                                                + input.relation() + ", which " + view.name() + " does not have")));
         return new ImportedPolicy(policy.name(), policy.isRestrictive(), policy.roles(), condition);
     }
 

@@ -224,8 +224,9 @@ final class ViewTrials {
             String name = requireNonNull(byPath.get(path));
             String text = requireNonNull(trial.get(path));
             List<String> known = missingNames(view(name), blocked);
-            requireNonNull(obstacles.get(name)).addAll(messages(error, path, offset -> known.stream()
-                    .noneMatch(each -> text.startsWith(each, offset))));
+            requireNonNull(obstacles.get(name))
+                    .addAll(messages(
+                            error, path, offset -> known.stream().noneMatch(each -> text.startsWith(each, offset))));
         });
     }
 

@@ -90,9 +90,9 @@ record Offer(String rows, Selection selection, Set<String> work) {
         }
         List<Expression> unknown =
                 matching(groups.select(List.copyOf(Scalars.references(own))), term -> !theirs.canCompute(term));
-        List<Expression> unnamed =
-                matching(map(Scalars.references(stored), Nodes.columns(theirs.node())::get), column -> !theirs.values()
-                        .containsValue(column));
+        List<Expression> unnamed = matching(
+                map(Scalars.references(stored), Nodes.columns(theirs.node())::get),
+                column -> !theirs.values().containsValue(column));
         Map<String, Expression> values = new LinkedHashMap<>(theirs.values());
         if (unknown.size() == 1
                 && unnamed.size() == 1

@@ -175,8 +175,8 @@ final class Rebinding {
                 if (!readsDeclaredRow) {
                     return List.of(scan);
                 }
-                abilities.add(new Ability.FilterPushDown(
-                        map(filter.predicates(), test -> Nodes.inlined(test, references(positions, types(old))))));
+                abilities.add(new Ability.FilterPushDown(map(
+                        filter.predicates(), test -> Nodes.inlined(test, references(positions, types(old))))));
             } else if (!(isMoved && ability instanceof Ability.ProjectPushDown)) {
                 abilities.add(ability);
             }

@@ -60,9 +60,10 @@ public final class GraftedPlans {
     /** The version to run for a fresh script after a stored one. It is the fresh script itself unless another plan keeps more state. */
     public synchronized PlannedScript after(PlannedScript stored, PlannedScript fresh) {
         boolean hasOtherCode = !stored.changedFunctions(fresh).isEmpty()
-                || stored.functions().entrySet().stream().anyMatch(old -> !fresh.functions()
-                        .getOrDefault(old.getKey(), old.getValue())
-                        .equals(old.getValue()));
+                || stored.functions().entrySet().stream()
+                        .anyMatch(old -> !fresh.functions()
+                                .getOrDefault(old.getKey(), old.getValue())
+                                .equals(old.getValue()));
         if (!hasEarlierNodes(stored) || hasEarlierNodes(fresh) || hasOtherCode) {
             return fresh;
         }

@@ -56,10 +56,11 @@ public final class InputDeclarations {
     private static Map<String, String> of(PlannedScript script) {
         Set<String> inputs = inputs(script);
         Map<String, String> declarations = new HashMap<>();
-        statements(script).forEach(statement -> statement
-                .definedName()
-                .filter(inputs::contains)
-                .ifPresent(name -> declarations.put(name, statement.words())));
+        statements(script)
+                .forEach(statement -> statement
+                        .definedName()
+                        .filter(inputs::contains)
+                        .ifPresent(name -> declarations.put(name, statement.words())));
         return declarations;
     }
 

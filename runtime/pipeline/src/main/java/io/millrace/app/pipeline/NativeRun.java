@@ -122,9 +122,11 @@ final class NativeRun implements RunningPipeline {
                         System.currentTimeMillis() - startedMillis,
                         view.nodes(counters.nodes(), leftOutRows()),
                         view.edges(counters.nodes()),
-                        view.splits(counters.splits(), split -> counters.lag()
-                                .getOrDefault(split.source(), Map.of())
-                                .get(split.split())),
+                        view.splits(
+                                counters.splits(),
+                                split -> counters.lag()
+                                        .getOrDefault(split.source(), Map.of())
+                                        .get(split.split())),
                         recent == null ? null : (double) recent.p50Millis(),
                         recent == null ? null : (double) recent.p99Millis(),
                         counters.epochs(),

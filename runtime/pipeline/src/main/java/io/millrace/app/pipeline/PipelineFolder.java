@@ -218,9 +218,10 @@ final class PipelineFolder {
 
     private List<String> leftovers() throws IOException {
         return Stream.concat(
-                        subfolders(folder).stream().filter(name -> PipelineManifest.STATE_FOLDER
-                                .matcher(name.replace(StateFolder.NEW, ""))
-                                .matches()),
+                        subfolders(folder).stream()
+                                .filter(name -> PipelineManifest.STATE_FOLDER
+                                        .matcher(name.replace(StateFolder.NEW, ""))
+                                        .matches()),
                         subfolders(folder.resolve(StateTransitions.DELIVERED)).stream()
                                 .map(name -> StateTransitions.DELIVERED + "/" + name))
                 .toList();

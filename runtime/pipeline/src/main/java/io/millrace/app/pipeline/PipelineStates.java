@@ -192,8 +192,10 @@ public final class PipelineStates {
      * script corrects that plan: then it is a new version, as after an edit. A new version may {@linkplain #graftWith take stored nodes}.
      */
     public PlannedScript withStoredPlan(String pipeline, PlannedScript script) {
-        return withStoredPlan(pipeline, script, stored -> PlanFaults.correctedBy(stored, script)
-                .isEmpty());
+        return withStoredPlan(
+                pipeline,
+                script,
+                stored -> PlanFaults.correctedBy(stored, script).isEmpty());
     }
 
     /** The same with a faulty plan too, where no new version can be built beside it. */

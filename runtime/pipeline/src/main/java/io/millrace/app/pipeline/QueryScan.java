@@ -242,8 +242,10 @@ public final class QueryScan implements Scannable.Scan {
             Epoch epoch = epochs.poll(hasEnded ? 0 : POLL_MILLIS, TimeUnit.MILLISECONDS);
             if (epoch != null) {
                 epoch.taken().complete(null);
-                return epoch.batches().stream().flatMap(batch -> IntStream.range(0, batch.size())
-                        .mapToObj(row -> new Change(json.of(batch, row), Batch.isAddition(batch.rowKind(row)))));
+                return epoch.batches().stream()
+                        .flatMap(batch -> IntStream.range(0, batch.size())
+                                .mapToObj(
+                                        row -> new Change(json.of(batch, row), Batch.isAddition(batch.rowKind(row)))));
             } else if (hasEnded) {
                 break;
             }

@@ -135,9 +135,10 @@ public final class Serving implements AutoCloseable {
         Supplier<UserTypes> types = () -> Optional.ofNullable(catalog.get())
                 .map(known -> known.forReads().types())
                 .orElse(UserTypes.NONE);
-        tables().setTypes(new ColumnTypes(clients, type -> types.get().labels(type), type -> types.get()
-                .collations()
-                .findOrDefault(type)));
+        tables().setTypes(new ColumnTypes(
+                clients,
+                type -> types.get().labels(type),
+                type -> types.get().collations().findOrDefault(type)));
     }
 
     public BrokerAcls acls() {

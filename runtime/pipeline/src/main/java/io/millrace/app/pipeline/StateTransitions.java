@@ -261,8 +261,9 @@ public final class StateTransitions {
                     .filter(traits::gathersRows)
                     .map(PlannedTable::name)
                     .collect(Collectors.toSet());
-            change(pipeline, () -> delivered(pipeline)
-                    .retire(folder, StoredProgress.read(folder), destinations, gathering));
+            change(
+                    pipeline,
+                    () -> delivered(pipeline).retire(folder, StoredProgress.read(folder), destinations, gathering));
             Steps.done("version retired");
         }
     }
@@ -455,8 +456,10 @@ public final class StateTransitions {
         if (destination(script, table).kind() == Destination.Kind.LOG) {
             retire(from);
             checkDeliveries(from, old, runtime::link);
-            change(to, () -> delivered(to)
-                    .copyLog(delivered(from), destination(old, oldTable), destination(script, table)));
+            change(
+                    to,
+                    () -> delivered(to)
+                            .copyLog(delivered(from), destination(old, oldTable), destination(script, table)));
         }
     }
 
@@ -492,8 +495,10 @@ public final class StateTransitions {
 
     /** Whether the current version has yet to reach the input at which an earlier one stopped writing one of its logs. */
     public boolean isCatchingUp(String pipeline, PlannedScript current) {
-        return deliveredToLogs(pipeline, current).stream().anyMatch(reached -> reached.last()
-                .isAheadOf(progress(pipeline, folderOf(pipeline, current)).last()));
+        return deliveredToLogs(pipeline, current).stream()
+                .anyMatch(reached -> reached.last()
+                        .isAheadOf(
+                                progress(pipeline, folderOf(pipeline, current)).last()));
     }
 
     /** Gives a version a new folder, with a fork of the state in another one, or with no state if there is no refill. */
@@ -575,10 +580,13 @@ public final class StateTransitions {
 
     /** What computed the state of a point. */
     public PlannedScript scriptOf(String pipeline, RestorePoints.Point point) {
-        return call(pipeline, () -> new StoredPlan.Loader()
-                .load(point.folder(), states.addresses())
-                .orElseThrow(() -> new NoSuchFileException(point.folder().toString()))
-                .script());
+        return call(
+                pipeline,
+                () -> new StoredPlan.Loader()
+                        .load(point.folder(), states.addresses())
+                        .orElseThrow(
+                                () -> new NoSuchFileException(point.folder().toString()))
+                        .script());
     }
 
     /** The events that were left out when a point was taken. */

@@ -74,8 +74,9 @@ final class StoredSecrets {
         // A text that looks like a placeholder is hidden too, so that it comes back as it was.
         String hidden = isLiteral(key, text)
                 ? "*".repeat(text.length())
-                : PLACEHOLDER.matcher(SecretOptions.hideInPlan(text)).replaceAll(found -> "*"
-                        .repeat(found.group().length()));
+                : PLACEHOLDER
+                        .matcher(SecretOptions.hideInPlan(text))
+                        .replaceAll(found -> "*".repeat(found.group().length()));
         return Pattern.compile("\\*+").matcher(hidden).replaceAll(stars -> {
             String secret = text.substring(stars.start(), stars.end());
             if (secret.equals(stars.group())) {
@@ -93,16 +94,19 @@ final class StoredSecrets {
             return;
         }
         List<String> secrets = read(folder);
-        replaceTexts(plan, "", (key, text) -> PLACEHOLDER.matcher(text).replaceAll(found -> {
-            int number = Integer.parseInt(found.group(1));
-            if (number >= secrets.size()) {
-                throw new UnusableStateException(
-                        folder.resolve(FILE) + " lacks a password of the plan beside it",
-                        "Restore the file from a backup.",
-                        null);
-            }
-            return Matcher.quoteReplacement(addresses.located(secrets.get(number)));
-        }));
+        replaceTexts(
+                plan,
+                "",
+                (key, text) -> PLACEHOLDER.matcher(text).replaceAll(found -> {
+                    int number = Integer.parseInt(found.group(1));
+                    if (number >= secrets.size()) {
+                        throw new UnusableStateException(
+                                folder.resolve(FILE) + " lacks a password of the plan beside it",
+                                "Restore the file from a backup.",
+                                null);
+                    }
+                    return Matcher.quoteReplacement(addresses.located(secrets.get(number)));
+                }));
     }
 
     /** For the plans that releases up to 832a71ce6 have stored in the folder of a pipeline. A plan's time is that of its version, and stays. */

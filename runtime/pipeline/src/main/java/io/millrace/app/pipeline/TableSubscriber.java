@@ -76,10 +76,12 @@ final class TableSubscriber implements CommitSubscriber {
 
     private static TableCommit commit(Epoch epoch) {
         long timeMillis = epoch.header().timeMillis();
-        return new TableCommit(epoch.header(), topics(epoch.topics()), () -> StreamSupport.stream(
-                        epoch.rows().spliterator(), false)
-                .map(rows -> new TableCommit.Part(rows.topic(), changes(rows, timeMillis)))
-                .iterator());
+        return new TableCommit(
+                epoch.header(),
+                topics(epoch.topics()),
+                () -> StreamSupport.stream(epoch.rows().spliterator(), false)
+                        .map(rows -> new TableCommit.Part(rows.topic(), changes(rows, timeMillis)))
+                        .iterator());
     }
 
     private static ColumnChanges changes(Rows rows, long timeMillis) {

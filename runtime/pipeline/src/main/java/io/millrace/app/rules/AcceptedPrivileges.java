@@ -74,8 +74,10 @@ public record AcceptedPrivileges(
         PrivilegeRules rules = files.rules().withRelationsNamed(names);
         PrivilegeRules kept = PrivilegeRules.empty();
         revocations.forEach(each -> kept.revoked().put(each.target(), each.revoked()));
-        kept.withRelationsNamed(names).revoked().forEach((target, revoked) -> rules.revoked()
-                .merge(target, revoked.minus(rules.granted().getOrDefault(target, Acl.EMPTY)), Acl::plus));
+        kept.withRelationsNamed(names)
+                .revoked()
+                .forEach((target, revoked) -> rules.revoked()
+                        .merge(target, revoked.minus(rules.granted().getOrDefault(target, Acl.EMPTY)), Acl::plus));
         rules.revoked().values().removeIf(Acl.EMPTY::equals);
         return rules;
     }

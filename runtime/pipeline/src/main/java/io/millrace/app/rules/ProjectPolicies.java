@@ -236,10 +236,12 @@ public final class ProjectPolicies {
 
     /** A digest of the SQL that computes a table, through all layers. */
     public String definitionOf(String table) {
-        return definitions.computeIfAbsent(table, name -> UUID.nameUUIDFromBytes(
-                        String.join(";", catalog.derivationOf(name).statements())
-                                .getBytes(StandardCharsets.UTF_8))
-                .toString());
+        return definitions.computeIfAbsent(
+                table,
+                name -> UUID.nameUUIDFromBytes(
+                                String.join(";", catalog.derivationOf(name).statements())
+                                        .getBytes(StandardCharsets.UTF_8))
+                        .toString());
     }
 
     /** The pipelines that run that SQL. */

@@ -45,8 +45,9 @@ public record ProjectSchema(ProjectCatalog catalog, RowBinder binder, Map<String
         // A subfolder may hold the migrations of another database.
         catalog.files().stream()
                 .sorted(Comparator.comparing(file -> file.path().contains("/")))
-                .forEach(file -> file.schema().ifPresent(schema -> schema.sequences()
-                        .forEach((name, options) -> sequences.putIfAbsent(name, new Sequence(options, file)))));
+                .forEach(file -> file.schema()
+                        .ifPresent(schema -> schema.sequences()
+                                .forEach((name, options) -> sequences.putIfAbsent(name, new Sequence(options, file)))));
         return new ProjectSchema(
                 catalog, new RowBinder(TypeStatements.of(catalog.definitions()), functions), sequences);
     }

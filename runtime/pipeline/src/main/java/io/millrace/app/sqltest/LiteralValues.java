@@ -246,12 +246,11 @@ final class LiteralValues {
     }
 
     private static SqlError invalid(Literal literal, LogicalType type) {
-        String value =
-                switch (literal.kind()) {
-                    case STRING -> LiteralText.quote(literal.text());
-                    case NUMBER, BOOLEAN -> literal.text();
-                    default -> "This value";
-                };
+        String value = switch (literal.kind()) {
+            case STRING -> LiteralText.quote(literal.text());
+            case NUMBER, BOOLEAN -> literal.text();
+            default -> "This value";
+        };
         String name = isPostgres(literal)
                 ? Type.of(type).withModifiers()
                 : LogicalTypeUtils.removeTimeAttributes(type).copy(true).asSummaryString();

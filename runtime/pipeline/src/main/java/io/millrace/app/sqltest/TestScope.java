@@ -46,8 +46,9 @@ final class TestScope {
                 project.rules().involvedIn(expect.table()).forEach(table -> addOfReader(table, written));
             }
         }
-        written.stream().filter(name -> !given.containsKey(name.text())).forEach(name -> inputs(name)
-                .forEach(table -> replaced.add(table.location())));
+        written.stream()
+                .filter(name -> !given.containsKey(name.text()))
+                .forEach(name -> inputs(name).forEach(table -> replaced.add(table.location())));
         ofReaders.values().stream()
                 .filter(table -> !isReplaced(table))
                 .forEach(table -> includeWriters(table.location()));

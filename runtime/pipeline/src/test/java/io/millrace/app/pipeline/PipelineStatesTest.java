@@ -64,8 +64,9 @@ class PipelineStatesTest {
 
         assertThat(states.hasOther("votes", now)).isFalse();
         assertThat(running.configuration()).isEmpty();
-        assertThat(running.warnings()).singleElement().matches(warning -> warning.hint()
-                .contains("SET 'millrace.changelog.normalize' = 'true'"));
+        assertThat(running.warnings())
+                .singleElement()
+                .matches(warning -> warning.hint().contains("SET 'millrace.changelog.normalize' = 'true'"));
     }
 
     @Test
@@ -261,8 +262,9 @@ class PipelineStatesTest {
         Path file = Files.writeString(folder.resolve("votes/manifest.json"), "");
 
         assertThatThrownBy(() -> open("localhost:9092", second))
-                .isInstanceOfSatisfying(UnusableStateException.class, e -> assertThat(e.hint())
-                        .contains(state.getFileName().toString()))
+                .isInstanceOfSatisfying(
+                        UnusableStateException.class,
+                        e -> assertThat(e.hint()).contains(state.getFileName().toString()))
                 .hasMessageContaining(file + " is missing or damaged");
 
         Files.writeString(file, state.getFileName().toString());

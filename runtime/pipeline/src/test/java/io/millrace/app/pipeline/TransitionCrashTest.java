@@ -91,8 +91,10 @@ class TransitionCrashTest {
         return Stream.of(
                 new Change("carry", states -> transitions(states).carry(NAME, third, secondToThird)),
                 new Change("fork", states -> transitions(states).fork(NAME, third, refill, List.of())),
-                new Change("inherit", states -> transitions(states)
-                        .inherit(NAME, third, states.folderOf(NAME).orElseThrow(), refill, List.of())),
+                new Change(
+                        "inherit",
+                        states -> transitions(states)
+                                .inherit(NAME, third, states.folderOf(NAME).orElseThrow(), refill, List.of())),
                 new Change("take over", states -> transitions(states).takeOver(NAME, first)),
                 new Change("discard", states -> transitions(states).discard(NAME, first)),
                 new Change("roll back", states -> states.rollBack(NAME, second)),

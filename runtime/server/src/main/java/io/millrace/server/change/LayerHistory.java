@@ -108,8 +108,9 @@ final class LayerHistory {
         List<SourceCoverage> needed = coverage(source, earlierReader);
         return !has.isEmpty()
                 && !needed.isEmpty()
-                && has.stream().allMatch(one -> needed.stream()
-                        .allMatch(other -> context.runtime().traits().includes(source, one, other)));
+                && has.stream()
+                        .allMatch(one -> needed.stream()
+                                .allMatch(other -> context.runtime().traits().includes(source, one, other)));
     }
 
     private List<SourceCoverage> coverage(PlannedTable source, Version version) {

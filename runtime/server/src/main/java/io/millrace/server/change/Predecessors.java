@@ -223,8 +223,9 @@ public final class Predecessors {
                 && ((hasLayers
                                 && old.sinks().stream()
                                         .anyMatch(sink -> sink.name().equals(destination.table())))
-                        || old.sources().stream().anyMatch(source -> script.sources().stream()
-                                .anyMatch(its -> context.history().overlap(source, its))));
+                        || old.sources().stream()
+                                .anyMatch(source -> script.sources().stream()
+                                        .anyMatch(its -> context.history().overlap(source, its))));
     }
 
     /** The names of the sinks outside Millrace that another pipeline has filled by another query. */
@@ -295,10 +296,11 @@ public final class Predecessors {
                 .filter(table -> !kept.contains(table))
                 .toList();
         return !gone.isEmpty()
-                && gone.stream().allMatch(table -> plans.catalog().pipelines().stream()
-                        .anyMatch(other -> !other.name().equals(pipeline)
-                                && other.writes().contains(table)
-                                && current(other.name()).isEmpty()));
+                && gone.stream()
+                        .allMatch(table -> plans.catalog().pipelines().stream()
+                                .anyMatch(other -> !other.name().equals(pipeline)
+                                        && other.writes().contains(table)
+                                        && current(other.name()).isEmpty()));
     }
 
     /** Whether a file has only definitions. */

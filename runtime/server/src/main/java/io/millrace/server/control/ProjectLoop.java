@@ -380,8 +380,9 @@ public final class ProjectLoop implements AutoCloseable {
                 .removeIf(change -> !staying.contains(change.pipeline().name())
                         && steps.attempt(
                                 "apply the change of " + change.pipeline().name(), () -> apply(change)));
-        steps.attempt("update the readers of replaced relations", () -> factory.redefinitions()
-                .release(factory.plans().catalog(), pipeline -> {
+        steps.attempt(
+                "update the readers of replaced relations",
+                () -> factory.redefinitions().release(factory.plans().catalog(), pipeline -> {
                     if (supervisors.containsKey(pipeline.name())) {
                         save(pipeline, "");
                     }

@@ -73,8 +73,9 @@ public final class DdlPipelines {
                             && !factory.redefinitions().isPostponed(reader.name()))
                     .forEach(reader -> warnings.addAll(awaitRunning(reader, OnChange.WAIT, checkCanceled)));
         });
-        draft.indexed.forEach(name -> factory.servedTables().find(name).ifPresent(table -> table.indexes()
-                .build(table.moment().columns(), () -> {
+        draft.indexed.forEach(name -> factory.servedTables()
+                .find(name)
+                .ifPresent(table -> table.indexes().build(table.moment().columns(), () -> {
                     checkCanceled.run();
                     return true;
                 })));

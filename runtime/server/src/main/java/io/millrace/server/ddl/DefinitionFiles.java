@@ -381,8 +381,9 @@ final class DefinitionFiles {
             if ((defined != null && skipped.contains(nameOf(defined))) || !seen.add(user)) {
                 continue;
             }
-            pipelinesOf(catalog, Set.of(user)).forEach(pipeline -> factory.plans()
-                    .tryOut(catalog, pipeline, files.draft().dropped.keySet()));
+            pipelinesOf(catalog, Set.of(user))
+                    .forEach(pipeline -> factory.plans()
+                            .tryOut(catalog, pipeline, files.draft().dropped.keySet()));
             if (defined != null && defined.isInUse()) {
                 if (!user.kind().fillsTables()) {
                     var unused = plan(catalog, defined);
@@ -572,12 +573,14 @@ final class DefinitionFiles {
         try {
             tables.log().freeze(source);
             Map<String, String> owned = ProjectSchema.of(catalog).sequencesOwnedBy(from);
-            ProjectSchema.of(files.catalog()).sequencesOwnedBy(to).forEach((column, name) -> files.draft()
-                    .sequences
-                    .put(
-                            name,
-                            new DraftSequences.Counter(
-                                    tables.sequences().position(owned.getOrDefault(column, name)), false)));
+            ProjectSchema.of(files.catalog())
+                    .sequencesOwnedBy(to)
+                    .forEach((column, name) -> files.draft()
+                            .sequences
+                            .put(
+                                    name,
+                                    new DraftSequences.Counter(
+                                            tables.sequences().position(owned.getOrDefault(column, name)), false)));
             files.draft().dropped.put(from, List.of(new Step.DeleteTable(from, null)));
             files.onRollback(new Step.DeleteTopic(ServedFormat.topic(to)));
             new TableCopy(factory.project().bootstrapServers())

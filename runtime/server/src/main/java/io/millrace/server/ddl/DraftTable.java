@@ -123,9 +123,10 @@ final class DraftTable implements ProjectEdits.EditableTable, UncommittedTables.
 
     /** Whether the readers of a definition can decode the changes. */
     boolean changesFit(TableRules definition) {
-        return changes().stream().allMatch(change -> definition
-                .encoding()
-                .mismatch(change.key().getBytes(UTF_8), bytesOf(change))
-                .isEmpty());
+        return changes().stream()
+                .allMatch(change -> definition
+                        .encoding()
+                        .mismatch(change.key().getBytes(UTF_8), bytesOf(change))
+                        .isEmpty());
     }
 }

@@ -216,10 +216,12 @@ final class FileChanges {
     }
 
     private void followSequences(Set<String> before, Set<String> after) {
-        before.stream().filter(name -> !after.contains(name)).forEach(name -> draft().sequences
-                .put(name, new DraftSequences.Counter(null, true)));
-        after.stream().filter(name -> !before.contains(name)).forEach(name -> draft().sequences
-                .put(name, new DraftSequences.Counter(null, false)));
+        before.stream()
+                .filter(name -> !after.contains(name))
+                .forEach(name -> draft().sequences.put(name, new DraftSequences.Counter(null, true)));
+        after.stream()
+                .filter(name -> !before.contains(name))
+                .forEach(name -> draft().sequences.put(name, new DraftSequences.Counter(null, false)));
     }
 
     /** Keeps other transactions from changing some definitions, and all that those use. */

@@ -100,10 +100,12 @@ final class PrivilegeFiles {
 
     /** The files without what they say about some relations, or about a schema. */
     List<ProjectFile> without(Set<String> relations, String schema) throws IOException {
-        return withTargets(this::targetsOf, target -> Stream.of(target)
-                .filter(kept -> kept.scope() == PrivilegeStatement.Scope.RELATION
-                        ? !relations.contains(kept.name())
-                        : schema.isEmpty() || !kept.name().equals(schema)));
+        return withTargets(
+                this::targetsOf,
+                target -> Stream.of(target)
+                        .filter(kept -> kept.scope() == PrivilegeStatement.Scope.RELATION
+                                ? !relations.contains(kept.name())
+                                : schema.isEmpty() || !kept.name().equals(schema)));
     }
 
     /**

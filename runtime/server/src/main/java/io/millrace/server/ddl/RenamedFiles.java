@@ -25,9 +25,12 @@ final class RenamedFiles {
      */
     static Map<ProjectFile, String> of(ProjectCatalog catalog, Definition definition, String spelling) {
         List<Mention> mentions = new ArrayList<>(catalog.usesOf(definition));
-        definition.statements().forEach(statement -> StatementNames.subject(statement)
-                .filter(subject -> subject.name().equals(definition.place().name()))
-                .ifPresent(mentions::add));
+        definition
+                .statements()
+                .forEach(statement -> StatementNames.subject(statement)
+                        .filter(subject ->
+                                subject.name().equals(definition.place().name()))
+                        .ifPresent(mentions::add));
         Map<ProjectFile, String> texts = new LinkedHashMap<>();
         for (ProjectFile file : catalog.files()) {
             NavigableMap<Integer, Integer> lengths = new TreeMap<>();

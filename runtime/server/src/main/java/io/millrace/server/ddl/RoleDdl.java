@@ -209,10 +209,11 @@ final class RoleDdl {
                 .map(each -> each.getKey().scope().isDefault()
                         ? "default privileges"
                         : "privileges on " + each.getKey().name());
-        Stream<String> uses = project.relations().names().stream().flatMap(table -> policies.of(table).stream()
-                .flatMap(each -> Stream.ofNullable(each.parsed().policy()))
-                .filter(policy -> policy.roles().contains(role))
-                .map(policy -> "the policy " + policy.name() + " on " + table));
+        Stream<String> uses = project.relations().names().stream()
+                .flatMap(table -> policies.of(table).stream()
+                        .flatMap(each -> Stream.ofNullable(each.parsed().policy()))
+                        .filter(policy -> policy.roles().contains(role))
+                        .map(policy -> "the policy " + policy.name() + " on " + table));
         List<String> all = Stream.concat(grants, uses).distinct().sorted().toList();
         if (!all.isEmpty()) {
             throw new SqlFailure(

@@ -50,10 +50,11 @@ record TypeDdl(ProjectPipelineFactory factory, FileChanges files, ProjectEdits.D
     /** Whether its file has only its own statements. */
     static boolean isAlone(Definition type) {
         StringBuilder rest = new StringBuilder(type.file().text());
-        type.statements().forEach(own -> IntStream.range(
-                        own.position().offset(),
-                        own.endOffset(own.tokens().get(own.tokens().size() - 1)))
-                .forEach(at -> rest.setCharAt(at, ' ')));
+        type.statements()
+                .forEach(own -> IntStream.range(
+                                own.position().offset(),
+                                own.endOffset(own.tokens().get(own.tokens().size() - 1)))
+                        .forEach(at -> rest.setCharAt(at, ' ')));
         return rest.toString().matches("[\\s;]*");
     }
 }

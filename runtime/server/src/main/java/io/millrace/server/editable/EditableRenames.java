@@ -115,8 +115,9 @@ public final class EditableRenames {
     /** The catalog topic also lists the tables that pipelines write. */
     private boolean isComputed(TableDescriptor table) {
         return new StoredVersions(project.states())
-                .all().stream().anyMatch(version -> TableOwners.writtenBy(version.script())
-                        .containsKey(table.topic()));
+                .all().stream()
+                        .anyMatch(version ->
+                                TableOwners.writtenBy(version.script()).containsKey(table.topic()));
     }
 
     /** The definition that a table's rows were last written with, as far as {@link #check} knows. */

@@ -41,8 +41,10 @@ public final class StandbyProbes implements AutoCloseable {
                         election.isStandingBy()
                                 ? null
                                 : "This standby is starting, is taking over, or cannot reach the broker."));
-        get("/metrics", context -> context.contentType("text/plain; version=0.0.4; charset=utf-8")
-                .result(metrics(election)));
+        get(
+                "/metrics",
+                context -> context.contentType("text/plain; version=0.0.4; charset=utf-8")
+                        .result(metrics(election)));
         for (HandlerType method :
                 List.of(HandlerType.GET, HandlerType.POST, HandlerType.PUT, HandlerType.PATCH, HandlerType.DELETE)) {
             HttpListener.addRoute(server, method, "*", context -> {
@@ -68,9 +70,10 @@ public final class StandbyProbes implements AutoCloseable {
         try {
             new JvmMemoryMetrics().bindTo(registry);
             new UptimeMetrics().bindTo(registry);
-            election.gauges().forEach(gauge -> Gauge.builder(gauge.name(), gauge::value)
-                    .description(gauge.help())
-                    .register(registry));
+            election.gauges()
+                    .forEach(gauge -> Gauge.builder(gauge.name(), gauge::value)
+                            .description(gauge.help())
+                            .register(registry));
             return registry.scrape();
         } finally {
             registry.close();

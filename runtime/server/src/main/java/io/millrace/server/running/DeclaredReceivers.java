@@ -95,8 +95,9 @@ public final class DeclaredReceivers implements AutoCloseable {
 
     private boolean receives(SqlStatement create) {
         return StatementNames.option(create, "connector")
-                .filter(connector -> traits().receivesUnread(connector, key -> StatementNames.option(create, key)
-                        .isPresent()))
+                .filter(connector -> traits().receivesUnread(
+                                connector,
+                                key -> StatementNames.option(create, key).isPresent()))
                 .isPresent();
     }
 

@@ -155,8 +155,9 @@ public final class LeaderImage implements ImageSource {
         PortableDefinitions definitions = catalog.forReads().portable();
         RelationInputs inputs = new RelationInputs(catalog);
         Map<String, PlannedTable> planned = new HashMap<>();
-        factory.graph().newestVersions().forEach(script -> script.tables()
-                .forEach(table -> planned.putIfAbsent(table.name(), table)));
+        factory.graph()
+                .newestVersions()
+                .forEach(script -> script.tables().forEach(table -> planned.putIfAbsent(table.name(), table)));
         List<ReadSchema.Relation> relations = DefinedRelations.relationsOf(catalog).stream()
                 .map(relation -> new ReadSchema.Relation(
                         relation.name(),

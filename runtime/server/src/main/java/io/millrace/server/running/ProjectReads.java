@@ -137,10 +137,14 @@ public final class ProjectReads implements ReadPoints {
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
-        return new ReservedPoint(timeline, served, all, tables -> Stream.concat(
-                        warnings(tables).stream(),
-                        tables.stream().filter(behind::contains).map(ReadRules::notAwaited))
-                .toList());
+        return new ReservedPoint(
+                timeline,
+                served,
+                all,
+                tables -> Stream.concat(
+                                warnings(tables).stream(),
+                                tables.stream().filter(behind::contains).map(ReadRules::notAwaited))
+                        .toList());
     }
 
     /** By table name; null if there is no such point in time. */

@@ -270,9 +270,10 @@ final class AlertBook {
     /** What fires comes first; but the alerts of one key are in the order of events, so that the last one is the key's present state. */
     private static List<Notification.Item> ordered(List<Notification.Item> items) {
         Map<Map<String, String>, List<Notification.Item>> byKey = new LinkedHashMap<>();
-        items.stream().sorted(Comparator.comparing(Notification.Item::status)).forEach(item -> byKey.computeIfAbsent(
-                        item.labels(), key -> new ArrayList<>())
-                .add(item));
+        items.stream()
+                .sorted(Comparator.comparing(Notification.Item::status))
+                .forEach(item -> byKey.computeIfAbsent(item.labels(), key -> new ArrayList<>())
+                        .add(item));
         Comparator<Notification.Item> byTime = Comparator.comparing(
                         Notification.Item::resolvedMillis, Comparator.nullsLast(Comparator.<Long>naturalOrder()))
                 .thenComparingLong(Notification.Item::startedMillis);

@@ -96,8 +96,10 @@ final class BrowseRoutes {
                 .read(
                         topic,
                         reader -> TopicSearch.run(
-                                reader, range(asked, reader), asked.limit(MOST_EVENTS), record -> Optional.of(
-                                                ShownEvent.of(record, decoder))
+                                reader,
+                                range(asked, reader),
+                                asked.limit(MOST_EVENTS),
+                                record -> Optional.of(ShownEvent.of(record, decoder))
                                         .filter(event -> key == null
                                                 || (event.key() != null
                                                         && key.equals(

@@ -102,16 +102,18 @@ final class ControlRoutes {
     }
 
     private void rewind(Context context) {
-        ChangeControl.Rewound done = change(context, () -> changes()
-                .rewind(
-                        context.pathParam("name"),
-                        new ChangeControl.Rewind(
-                                time(context.queryParam("to")),
-                                context.queryParams("skip").stream()
-                                        .map(ChangeControl.Skip::parse)
-                                        .toList(),
-                                flag(context, "resend"),
-                                flag(context, "keep-appended"))));
+        ChangeControl.Rewound done = change(
+                context,
+                () -> changes()
+                        .rewind(
+                                context.pathParam("name"),
+                                new ChangeControl.Rewind(
+                                        time(context.queryParam("to")),
+                                        context.queryParams("skip").stream()
+                                                .map(ChangeControl.Skip::parse)
+                                                .toList(),
+                                        flag(context, "resend"),
+                                        flag(context, "keep-appended"))));
         PipelineStatus after = done.status();
         JsonResponses.answer(
                 context,

@@ -162,13 +162,17 @@ public final class HttpApi implements AutoCloseable {
             @Override
             public synchronized PrometheusMetrics get() {
                 if (made == null) {
-                    made = new PrometheusMetrics(parts.sampler(), parts.tables(), parts.deadLetters(), () -> Stream.of(
-                                    AlertMetrics.read(parts.alerting()),
-                                    DiskMetrics.of(parts.disk().get()),
-                                    MemoryReport.of(parts.budget(), table -> true)
-                                            .measures())
-                            .flatMap(List::stream)
-                            .toList());
+                    made = new PrometheusMetrics(
+                            parts.sampler(),
+                            parts.tables(),
+                            parts.deadLetters(),
+                            () -> Stream.of(
+                                            AlertMetrics.read(parts.alerting()),
+                                            DiskMetrics.of(parts.disk().get()),
+                                            MemoryReport.of(parts.budget(), table -> true)
+                                                    .measures())
+                                    .flatMap(List::stream)
+                                    .toList());
                 }
                 return made;
             }

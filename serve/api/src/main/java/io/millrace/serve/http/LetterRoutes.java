@@ -70,7 +70,10 @@ final class LetterRoutes {
                 .read(
                         DeadLetters.TOPIC,
                         reader -> TopicSearch.run(
-                                reader, asked.range(), asked.limit(1000), record -> Optional.of(new Letter(record))
+                                reader,
+                                asked.range(),
+                                asked.limit(1000),
+                                record -> Optional.of(new Letter(record))
                                         .filter(filter)
                                         .map(letter -> new WholeLetter(
                                                 ShownEvent.of(record, Shown::of),
@@ -85,10 +88,16 @@ final class LetterRoutes {
         TopicSearch.Range range =
                 new TopicSearch.Range(at.getKey(), Map.ofEntries(at), Map.of(at.getKey(), at.getValue() + 1));
         Predicate<Letter> filter = filter(context, asked);
-        List<Letter> letters = browsing.readers().read(DeadLetters.TOPIC, reader -> TopicSearch.run(
-                        reader, range, 1, record -> Optional.of(new Letter(record))
-                                .filter(filter))
-                .events());
+        List<Letter> letters = browsing.readers()
+                .read(
+                        DeadLetters.TOPIC,
+                        reader -> TopicSearch.run(
+                                        reader,
+                                        range,
+                                        1,
+                                        record ->
+                                                Optional.of(new Letter(record)).filter(filter))
+                                .events());
         if (letters.isEmpty()) {
             throw ApiException.unknown("dead_letter", place, List.of(), "GET /api/dead-letters/events lists them.");
         }

@@ -50,9 +50,11 @@ final class PipelineRoutes {
                 Route.get("/api/pipelines/{name}/watermarks", this::watermarks),
                 Route.get("/api/disk", context -> JsonResponses.answer(context, new Disk(sampler.disk()))),
                 Route.get("/api/dead-letters", this::deadLetters),
-                Route.get("/metrics", context -> context.contentType("text/plain; version=0.0.4; charset=utf-8")
-                        .result(rights.hiddenFrom(rights.of(context))
-                                .removeFromMetrics(metrics.get().scrape()))));
+                Route.get(
+                        "/metrics",
+                        context -> context.contentType("text/plain; version=0.0.4; charset=utf-8")
+                                .result(rights.hiddenFrom(rights.of(context))
+                                        .removeFromMetrics(metrics.get().scrape()))));
     }
 
     record PipelineList(long sampledAtMillis, List<PipelineView> pipelines) {}

@@ -69,16 +69,15 @@ public final class Receiver {
         int colon = text.indexOf(':');
         String rest = text.substring(colon + 1).strip();
         try {
-            Receiver receiver =
-                    switch (text.substring(0, Math.max(0, colon))) {
-                        case "http", "https" -> new Receiver(name, Kind.WEBHOOK, text);
-                        case "smtp", "smtps" -> new Receiver(name, Kind.MAIL, text);
-                        case "slack" -> new Receiver(name, Kind.SLACK, rest);
-                        case "teams" -> new Receiver(name, Kind.TEAMS, rest);
-                        case "alertmanager" -> new Receiver(name, Kind.ALERTMANAGER, rest);
-                        case "kafka" -> new Receiver(name, Kind.KAFKA, rest);
-                        default -> throw new IllegalArgumentException("its address has an unknown scheme");
-                    };
+            Receiver receiver = switch (text.substring(0, Math.max(0, colon))) {
+                case "http", "https" -> new Receiver(name, Kind.WEBHOOK, text);
+                case "smtp", "smtps" -> new Receiver(name, Kind.MAIL, text);
+                case "slack" -> new Receiver(name, Kind.SLACK, rest);
+                case "teams" -> new Receiver(name, Kind.TEAMS, rest);
+                case "alertmanager" -> new Receiver(name, Kind.ALERTMANAGER, rest);
+                case "kafka" -> new Receiver(name, Kind.KAFKA, rest);
+                default -> throw new IllegalArgumentException("its address has an unknown scheme");
+            };
             receiver.check();
             return receiver;
         } catch (IllegalArgumentException e) {

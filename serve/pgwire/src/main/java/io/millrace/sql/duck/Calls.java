@@ -78,33 +78,32 @@ final class Calls {
         if (arguments.stream().anyMatch(List::isEmpty)) {
             return plain();
         }
-        List<Token> special =
-                switch (name) {
-                    case "nextval", "currval", "setval" -> call(REPLACING + name, dialect.apply(withoutRegclass()));
-                    case "format" -> format(arguments);
-                    case "concat", "concat_ws" ->
-                        inside.stream().anyMatch(token -> token.is("columns"))
-                                ? null
-                                : call(name, joined(arguments, this::output));
-                    case "substring", "substr" -> substring();
-                    case "extract", "date_part" -> field(divides);
-                    case "to_char" -> withTemplate("strftime(", arguments, ")");
-                    case "to_date" -> withTemplate("CAST(strptime(", arguments, ") AS DATE)");
-                    case "to_timestamp" ->
-                        arguments.size() == 2 ? withTemplate("CAST(strptime(", arguments, ") AS TIMESTAMPTZ)") : null;
-                    case "date_trunc" -> dateTrunc(arguments);
-                    case "array_agg", "string_agg" -> sortedIfDistinct(arguments);
-                    case "json_agg" -> Dialect.between(function, "to_json(", call("list", dialect.apply(inside)), ")");
-                    case "cardinality" -> Dialect.between(function, "CAST(", plain(), "AS INTEGER)");
-                    case "json_extract_path", "json_extract_path_text" -> jsonPath(arguments);
-                    case "percentile_cont" -> percentile();
-                    case "round" ->
-                        divides && arguments.size() == 2 && allowsMacrosByType(inside)
-                                ? call("round_quotient", dialect.apply(inside))
-                                : null;
-                    case "sum" -> divides ? sum() : null;
-                    default -> null;
-                };
+        List<Token> special = switch (name) {
+            case "nextval", "currval", "setval" -> call(REPLACING + name, dialect.apply(withoutRegclass()));
+            case "format" -> format(arguments);
+            case "concat", "concat_ws" ->
+                inside.stream().anyMatch(token -> token.is("columns"))
+                        ? null
+                        : call(name, joined(arguments, this::output));
+            case "substring", "substr" -> substring();
+            case "extract", "date_part" -> field(divides);
+            case "to_char" -> withTemplate("strftime(", arguments, ")");
+            case "to_date" -> withTemplate("CAST(strptime(", arguments, ") AS DATE)");
+            case "to_timestamp" ->
+                arguments.size() == 2 ? withTemplate("CAST(strptime(", arguments, ") AS TIMESTAMPTZ)") : null;
+            case "date_trunc" -> dateTrunc(arguments);
+            case "array_agg", "string_agg" -> sortedIfDistinct(arguments);
+            case "json_agg" -> Dialect.between(function, "to_json(", call("list", dialect.apply(inside)), ")");
+            case "cardinality" -> Dialect.between(function, "CAST(", plain(), "AS INTEGER)");
+            case "json_extract_path", "json_extract_path_text" -> jsonPath(arguments);
+            case "percentile_cont" -> percentile();
+            case "round" ->
+                divides && arguments.size() == 2 && allowsMacrosByType(inside)
+                        ? call("round_quotient", dialect.apply(inside))
+                        : null;
+            case "sum" -> divides ? sum() : null;
+            default -> null;
+        };
         return special == null ? plain() : special;
     }
 

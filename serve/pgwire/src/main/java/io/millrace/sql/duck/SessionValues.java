@@ -176,27 +176,23 @@ final class SessionValues {
         if (arguments.contains(null)) {
             return null;
         }
-        Object value =
-                switch (function) {
-                    case "now" -> context.transactionStart().truncatedTo(ChronoUnit.MICROS);
-                    case "pg_backend_pid" -> context.processId();
-                    case "millrace_epoch" -> epoch(arguments.isEmpty() ? null : arguments.get(0), -1);
-                    case "current_setting" ->
-                        setting(
-                                String.valueOf(arguments.get(0)),
-                                arguments.size() > 1 && "true".equals(arguments.get(1)),
-                                -1);
-                    case "current_schema" ->
-                        SearchPath.parse(context.settings().getOrDefault(SearchPath.SETTING, ""))
-                                .existing(context.relations().schemas())
-                                .stream()
-                                .findFirst()
-                                .orElse(null);
-                    case "current_catalog", "current_database" -> "millrace";
-                    case "version" -> "PostgreSQL " + context.settings().get("server_version") + " (Millrace)";
-                    case "session_user" -> context.settings().get("session_authorization");
-                    default -> currentUser(context);
-                };
+        Object value = switch (function) {
+            case "now" -> context.transactionStart().truncatedTo(ChronoUnit.MICROS);
+            case "pg_backend_pid" -> context.processId();
+            case "millrace_epoch" -> epoch(arguments.isEmpty() ? null : arguments.get(0), -1);
+            case "current_setting" ->
+                setting(String.valueOf(arguments.get(0)), arguments.size() > 1 && "true".equals(arguments.get(1)), -1);
+            case "current_schema" ->
+                SearchPath.parse(context.settings().getOrDefault(SearchPath.SETTING, ""))
+                        .existing(context.relations().schemas())
+                        .stream()
+                        .findFirst()
+                        .orElse(null);
+            case "current_catalog", "current_database" -> "millrace";
+            case "version" -> "PostgreSQL " + context.settings().get("server_version") + " (Millrace)";
+            case "session_user" -> context.settings().get("session_authorization");
+            default -> currentUser(context);
+        };
         return value == null ? null : value.toString();
     }
 

@@ -202,35 +202,33 @@ final class ValueSizes {
     }
 
     private Relation from(JsonNode node, Relation outer) {
-        Relation found =
-                switch (node.path("type").asText()) {
-                    case "EMPTY" -> Relation.of(1);
-                    case "SUBQUERY" -> query(node.path("subquery").path("node"), outer);
-                    case "BASE_TABLE" -> {
-                        String name = lower(node.path("table_name"));
-                        yield commonTables.getOrDefault(name, Relation.of((double) tableRows.applyAsLong(name)));
-                    }
-                    case "JOIN" -> {
-                        Relation left = from(node.path("left"), outer);
-                        // The right side may be lateral, but mostly is computed once, and not for each row on the left.
-                        Relation visible = left.join(outer);
-                        Relation both = left.join(from(
-                                node.path("right"),
-                                new Relation(visible.columns(), visible.otherBytes(), outer.rows())));
-                        expressions(node.path("condition"), both.join(outer));
-                        yield both;
-                    }
-                    case "TABLE_FUNCTION" -> tableFunction(node.path("function"), outer);
-                    case "EXPRESSION_LIST" ->
-                        new Relation(
-                                Map.of(),
-                                largestOf(values(node, outer)),
-                                Relation.of(node.path("values").size()).rows());
-                    default -> {
-                        Relation source = node.has("source") ? from(node.path("source"), outer) : outer;
-                        yield new Relation(Map.of(), largestOf(values(node, source)), CHUNK_ROWS);
-                    }
-                };
+        Relation found = switch (node.path("type").asText()) {
+            case "EMPTY" -> Relation.of(1);
+            case "SUBQUERY" -> query(node.path("subquery").path("node"), outer);
+            case "BASE_TABLE" -> {
+                String name = lower(node.path("table_name"));
+                yield commonTables.getOrDefault(name, Relation.of((double) tableRows.applyAsLong(name)));
+            }
+            case "JOIN" -> {
+                Relation left = from(node.path("left"), outer);
+                // The right side may be lateral, but mostly is computed once, and not for each row on the left.
+                Relation visible = left.join(outer);
+                Relation both = left.join(
+                        from(node.path("right"), new Relation(visible.columns(), visible.otherBytes(), outer.rows())));
+                expressions(node.path("condition"), both.join(outer));
+                yield both;
+            }
+            case "TABLE_FUNCTION" -> tableFunction(node.path("function"), outer);
+            case "EXPRESSION_LIST" ->
+                new Relation(
+                        Map.of(),
+                        largestOf(values(node, outer)),
+                        Relation.of(node.path("values").size()).rows());
+            default -> {
+                Relation source = node.has("source") ? from(node.path("source"), outer) : outer;
+                yield new Relation(Map.of(), largestOf(values(node, source)), CHUNK_ROWS);
+            }
+        };
         return node.has("column_name_alias") ? found.renamed() : found;
     }
 

@@ -201,21 +201,20 @@ public final class Operands {
         SqlType type = parameters.types.get(index);
         Object value = parameters.values.get(index);
         boolean isDeclared = index < parameters.declared.size() && parameters.declared.get(index) != null;
-        String name =
-                switch (type.base()) {
-                    case BOOL -> "BOOLEAN";
-                    case INT2 -> "SMALLINT";
-                    case INT4 -> "INT";
-                    case INT8, OID -> "BIGINT";
-                    case FLOAT4 -> "FLOAT";
-                    case FLOAT8 -> "DOUBLE";
-                    case BYTEA -> "BYTES";
-                    case DATE -> "DATE";
-                    case TIME -> "TIME(3)";
-                    case TIMESTAMP -> "TIMESTAMP(6)";
-                    case TIMESTAMPTZ -> "TIMESTAMP_LTZ(6)";
-                    default -> isDeclared && type.base().isText() ? "STRING" : UNTYPED;
-                };
+        String name = switch (type.base()) {
+            case BOOL -> "BOOLEAN";
+            case INT2 -> "SMALLINT";
+            case INT4 -> "INT";
+            case INT8, OID -> "BIGINT";
+            case FLOAT4 -> "FLOAT";
+            case FLOAT8 -> "DOUBLE";
+            case BYTEA -> "BYTES";
+            case DATE -> "DATE";
+            case TIME -> "TIME(3)";
+            case TIMESTAMP -> "TIMESTAMP(6)";
+            case TIMESTAMPTZ -> "TIMESTAMP_LTZ(6)";
+            default -> isDeclared && type.base().isText() ? "STRING" : UNTYPED;
+        };
         if (value instanceof String text && text.indexOf(0) >= 0) {
             return null;
         } else if (value instanceof BigDecimal decimal) {

@@ -69,12 +69,11 @@ final class QueryBuilder {
             marked.string(column.name()).sql(",").string(column.type()).sql(", (");
             return marked.add(expression).sql(") )").tokens();
         }
-        SqlType type =
-                switch (last.kind()) {
-                    case NUMBER -> (last.text().matches("\\d+") ? BaseType.INT4 : BaseType.NUMERIC).single();
-                    case PARAMETER -> last.parameter() < parameters.size() ? parameters.get(last.parameter()) : null;
-                    default -> last.is("true") || last.is("false") ? BaseType.BOOL.single() : null;
-                };
+        SqlType type = switch (last.kind()) {
+            case NUMBER -> (last.text().matches("\\d+") ? BaseType.INT4 : BaseType.NUMERIC).single();
+            case PARAMETER -> last.parameter() < parameters.size() ? parameters.get(last.parameter()) : null;
+            default -> last.is("true") || last.is("false") ? BaseType.BOOL.single() : null;
+        };
         if (type != null) {
             TypeRules.requireAssignable(type, target, last.offset());
         } else if (last.kind() == Token.Kind.STRING) {

@@ -181,10 +181,11 @@ public final class WritePlan {
                 values.sql(i == 0 ? before : ",")
                         .cast(List.of(parameter.apply(conflict.proposed()[i], encoding.type(i))), columns.get(i));
             }
-            encoding.keyColumns().forEach(i -> values.sql(",")
-                    .cast(
-                            List.of(parameter.apply(conflict.existing()[i], encoding.type(i))),
-                            table.storedColumns().get(i)));
+            encoding.keyColumns()
+                    .forEach(i -> values.sql(",")
+                            .cast(
+                                    List.of(parameter.apply(conflict.existing()[i], encoding.type(i))),
+                                    table.storedColumns().get(i)));
             values.sql(")");
             before = ", (";
         }
@@ -193,10 +194,13 @@ public final class WritePlan {
 
     /** @param key the columns of the existing row that follow each proposed one */
     private List<Token> withProposed(List<Token> rows, List<String> key) {
-        return withProposed(rows, key, (source, join) -> new QueryBuilder()
-                .add(syntax.with)
-                .add(changeQuery(source, join))
-                .tokens());
+        return withProposed(
+                rows,
+                key,
+                (source, join) -> new QueryBuilder()
+                        .add(syntax.with)
+                        .add(changeQuery(source, join))
+                        .tokens());
     }
 
     /** @param query is made of the proposed rows as a table, and of their ON clause */

@@ -11,13 +11,12 @@ import java.util.function.BooleanSupplier;
  */
 record JoinStep(JoinType type, Step outer, Step inner, int[] innerColumns, Term condition) implements Step.Producer {
     Step asStep() {
-        String name =
-                switch (type) {
-                    case INNER -> "";
-                    case SEMI -> " Semi Join";
-                    case ANTI -> " Anti Join";
-                    default -> " Left Join";
-                };
+        String name = switch (type) {
+            case INNER -> "";
+            case SEMI -> " Semi Join";
+            case ANTI -> " Anti Join";
+            default -> " Left Join";
+        };
         return outer.then("Nested Loop" + name, List.of(inner), this);
     }
 

@@ -254,7 +254,8 @@ public final class NeutralSyntax {
                         ? name.equalsIgnoreCase(item.alias())
                         : !isColumn(item.value())
                                 && (SCALAR_FUNCTIONS.contains(name)
-                                        || item.value().names().anyMatch(used -> used.parts()
-                                                .contains(name))));
+                                        || item.value()
+                                                .names()
+                                                .anyMatch(used -> used.parts().contains(name))));
     }
 }

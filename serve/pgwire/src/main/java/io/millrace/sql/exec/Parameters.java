@@ -43,14 +43,13 @@ public record Parameters(List<Type> types, List<@Nullable Object> values) {
             return;
         }
         // The usual types of keys have no precision, and are read without the binder.
-        Object value =
-                switch (type.kind()) {
-                    case TEXT -> text;
-                    case INT4 -> Integer.valueOf(text);
-                    case INT8 -> Long.valueOf(text);
-                    case UUID -> ConversionKernels.parseValue(text, "uuid", "");
-                    default -> null;
-                };
+        Object value = switch (type.kind()) {
+            case TEXT -> text;
+            case INT4 -> Integer.valueOf(text);
+            case INT8 -> Long.valueOf(text);
+            case UUID -> ConversionKernels.parseValue(text, "uuid", "");
+            default -> null;
+        };
         if (value == null) {
             Value constant = new Casts(zone, known, correction -> {}).to(argument.literal(), type);
             TermCompiler terms = new TermCompiler();

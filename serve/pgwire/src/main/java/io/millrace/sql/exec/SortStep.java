@@ -60,9 +60,11 @@ record SortStep(Step input, int[] columns, int[] partition, Demand.Top top, long
 
     private Collection<List<Entry>> readPartitions(Frame frame, int[] keys) {
         Map<@Nullable Object[], List<Entry>> partitions = new TreeMap<>(Values::compareRows);
-        input.run(frame, () -> partitions
-                .computeIfAbsent(frame.save(partition), key -> new ArrayList<>())
-                .add(new Entry(frame.save(keys), frame.save(columns))));
+        input.run(
+                frame,
+                () -> partitions
+                        .computeIfAbsent(frame.save(partition), key -> new ArrayList<>())
+                        .add(new Entry(frame.save(keys), frame.save(columns))));
         return partitions.values();
     }
 

@@ -316,8 +316,10 @@ final class StepCompiler {
                 (input, columns) ->
                         assigned(union.columns(), map(columns, Column::reference), this, input, demand.wanting(null)));
         return inputs.get(0)
-                .then("Append", inputs.subList(1, inputs.size()), (frame, consumer) -> inputs.stream()
-                        .allMatch(input -> input.run(frame, consumer)))
+                .then(
+                        "Append",
+                        inputs.subList(1, inputs.size()),
+                        (frame, consumer) -> inputs.stream().allMatch(input -> input.run(frame, consumer)))
                 .reaching(Collections.max(map(inputs, Step::reach)));
     }
 

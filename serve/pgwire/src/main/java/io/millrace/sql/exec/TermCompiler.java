@@ -135,9 +135,10 @@ final class TermCompiler {
         } else if (value instanceof Call call
                 && !StoredValues.isOpaque(call.type())
                 && call.operands().stream().noneMatch(each -> StoredValues.isOpaque(each.type()))) {
-            Term term = Optional.ofNullable(membership(call)).orElseGet(() -> Kernel.of(call.function())
-                    .map(kernel -> kernel(kernel, call))
-                    .orElseGet(() -> builtIn(call)));
+            Term term = Optional.ofNullable(membership(call))
+                    .orElseGet(() -> Kernel.of(call.function())
+                            .map(kernel -> kernel(kernel, call))
+                            .orElseGet(() -> builtIn(call)));
             return isInvariant(call) ? once(term) : term;
         }
         throw new NotDirectException("an expression");

@@ -41,32 +41,31 @@ final class AggregatePrinter {
                         + over;
         String distinct = call.isDistinct() ? "DISTINCT " : "";
         String rest = "(" + distinct + String.join(", ", arguments) + ")" + suffix;
-        String sql =
-                switch (function.name()) {
-                    case "COUNT",
-                            "SUM",
-                            "AVG",
-                            "MIN",
-                            "MAX",
-                            "ROW_NUMBER",
-                            "RANK",
-                            "DENSE_RANK",
-                            "PERCENT_RANK",
-                            "CUME_DIST",
-                            "NTILE",
-                            "LAG",
-                            "LEAD" -> function.name() + rest;
-                    case "$SUM0" -> "coalesce(sum" + rest + ", 0)";
-                    case "$WELFORD_M2$1" -> squaredDeviations(arguments.get(0), distinct, suffix);
-                    case "ARRAY_AGG", "FOUND_VALUES" -> "list" + rest;
-                    default ->
-                        extra(
-                                ExtraAggregate.parse(function.name())
-                                        .orElseThrow(() -> new UnprintableException("The function " + function.name())),
-                                distinct,
-                                arguments,
-                                suffix);
-                };
+        String sql = switch (function.name()) {
+            case "COUNT",
+                    "SUM",
+                    "AVG",
+                    "MIN",
+                    "MAX",
+                    "ROW_NUMBER",
+                    "RANK",
+                    "DENSE_RANK",
+                    "PERCENT_RANK",
+                    "CUME_DIST",
+                    "NTILE",
+                    "LAG",
+                    "LEAD" -> function.name() + rest;
+            case "$SUM0" -> "coalesce(sum" + rest + ", 0)";
+            case "$WELFORD_M2$1" -> squaredDeviations(arguments.get(0), distinct, suffix);
+            case "ARRAY_AGG", "FOUND_VALUES" -> "list" + rest;
+            default ->
+                extra(
+                        ExtraAggregate.parse(function.name())
+                                .orElseThrow(() -> new UnprintableException("The function " + function.name())),
+                        distinct,
+                        arguments,
+                        suffix);
+        };
         return Representation.cast(sql, call.result().type());
     }
 

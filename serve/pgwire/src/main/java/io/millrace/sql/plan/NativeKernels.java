@@ -36,49 +36,42 @@ final class NativeKernels {
 
     /** Empty if Java has to compute it. */
     Optional<String> print(Kernel kernel) {
-        String sql =
-                switch (kernel.method().getName()) {
-                    case "textValue", "floatValue", "integerValue" -> sql(0);
-                    case "timestampValue" ->
-                        operand(call, 0).type().is(LogicalTypeFamily.TIMESTAMP)
-                                ? finite(0, DateKernels.NO_NUMBER)
-                                : null;
-                    case "toLocal", "toInstant" -> literal(1).equals("UTC") ? sql(0) : null;
-                    case "scaled" ->
-                        literal(1) instanceof Integer scale
-                                ? sql(0) + " * "
-                                        + BigDecimal.ONE.movePointLeft(scale).toPlainString()
-                                : null;
-                    case "microsBetween", "dateDifference" ->
-                        finite(0, DateKernels.NO_DIFFERENCE) + " - " + finite(1, DateKernels.NO_DIFFERENCE);
-                    case "dateAndTime" ->
-                        sql(0) + " * 86400000000"
-                                + (literal(1).equals(0)
-                                        ? ""
-                                        : " + " + ifInfinite(0, "0 * " + sql(1), sql(1)) + " * 1000::BIGINT");
-                    case "timestampDate" -> "make_timestamp(" + sql(0) + ")::DATE - DATE '1970-01-01'";
-                    case "dateTrunc" ->
-                        UNITS.contains(literal(0))
-                                ? ifInfinite(
-                                        1,
-                                        sql(1),
-                                        "epoch_us(date_trunc(" + sql(0) + ", make_timestamp(" + sql(1) + ")))")
-                                : null;
-                    case "timestampField" ->
-                        FIELDS.contains(literal(0))
-                                ? ifInfinite(
-                                        1,
-                                        literal(0).equals("year") ? error(DateKernels.NO_NUMBER) : "NULL",
-                                        "date_part(" + sql(0) + ", make_timestamp(" + sql(1) + "))")
-                                : null;
-                    case "cardinality" -> "len(" + sql(0) + ")";
-                    case "integerAbs", "floatAbs", "numericAbs" -> "abs(" + sql(0) + ")";
-                    case "floatFloor", "numericFloor" -> "floor(" + sql(0) + ")";
-                    case "floatCeil", "numericCeil" -> "ceil(" + sql(0) + ")";
-                    case "startsWith" -> "starts_with(" + sql(0) + ", " + sql(1) + ")";
-                    case "quantified" -> membership();
-                    default -> null;
-                };
+        String sql = switch (kernel.method().getName()) {
+            case "textValue", "floatValue", "integerValue" -> sql(0);
+            case "timestampValue" ->
+                operand(call, 0).type().is(LogicalTypeFamily.TIMESTAMP) ? finite(0, DateKernels.NO_NUMBER) : null;
+            case "toLocal", "toInstant" -> literal(1).equals("UTC") ? sql(0) : null;
+            case "scaled" ->
+                literal(1) instanceof Integer scale
+                        ? sql(0) + " * " + BigDecimal.ONE.movePointLeft(scale).toPlainString()
+                        : null;
+            case "microsBetween", "dateDifference" ->
+                finite(0, DateKernels.NO_DIFFERENCE) + " - " + finite(1, DateKernels.NO_DIFFERENCE);
+            case "dateAndTime" ->
+                sql(0) + " * 86400000000"
+                        + (literal(1).equals(0)
+                                ? ""
+                                : " + " + ifInfinite(0, "0 * " + sql(1), sql(1)) + " * 1000::BIGINT");
+            case "timestampDate" -> "make_timestamp(" + sql(0) + ")::DATE - DATE '1970-01-01'";
+            case "dateTrunc" ->
+                UNITS.contains(literal(0))
+                        ? ifInfinite(1, sql(1), "epoch_us(date_trunc(" + sql(0) + ", make_timestamp(" + sql(1) + ")))")
+                        : null;
+            case "timestampField" ->
+                FIELDS.contains(literal(0))
+                        ? ifInfinite(
+                                1,
+                                literal(0).equals("year") ? error(DateKernels.NO_NUMBER) : "NULL",
+                                "date_part(" + sql(0) + ", make_timestamp(" + sql(1) + "))")
+                        : null;
+            case "cardinality" -> "len(" + sql(0) + ")";
+            case "integerAbs", "floatAbs", "numericAbs" -> "abs(" + sql(0) + ")";
+            case "floatFloor", "numericFloor" -> "floor(" + sql(0) + ")";
+            case "floatCeil", "numericCeil" -> "ceil(" + sql(0) + ")";
+            case "startsWith" -> "starts_with(" + sql(0) + ", " + sql(1) + ")";
+            case "quantified" -> membership();
+            default -> null;
+        };
         return Optional.ofNullable(sql).map(found -> Representation.cast(found, call.type()));
     }
 

@@ -30,7 +30,8 @@ public final class SqlPolicies implements PolicyEvaluator {
     record State(long revision, RowPolicies policies, PolicyBinder binder, Map<TableDescriptor, Boolean> validity) {
         boolean isValid(TableDescriptor table) {
             return validity.computeIfAbsent(
-                    table, first -> policies.byTable().getOrDefault(table.name(), List.of()).stream()
+                    table,
+                    first -> policies.byTable().getOrDefault(table.name(), List.of()).stream()
                             .allMatch(policy -> binder.problem(table, policy).isEmpty()));
         }
     }

@@ -117,7 +117,8 @@ final class PreparedQuery implements Prepared {
                                         wanted -> map(
                                                 range(declared.size()),
                                                 i -> Objects.requireNonNullElseGet(
-                                                        declared.get(i), () -> SqlType.forClients(
+                                                        declared.get(i),
+                                                        () -> SqlType.forClients(
                                                                         planned.parameterType(i)
                                                                                 .sql(),
                                                                         wanted)
@@ -235,8 +236,9 @@ final class PreparedQuery implements Prepared {
         isDescribedAsText = planned == null;
         return planned != null
                 ? columns(planned)
-                : neutral.describe().map(this::neutralColumns).orElseGet(() -> typedColumns()
-                        .forClients(asText(this::columnsOfText), clients));
+                : neutral.describe()
+                        .map(this::neutralColumns)
+                        .orElseGet(() -> typedColumns().forClients(asText(this::columnsOfText), clients));
     }
 
     private List<ResultColumn> neutralColumns(ReadPlan planned) {

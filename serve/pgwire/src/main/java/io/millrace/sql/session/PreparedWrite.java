@@ -81,9 +81,11 @@ final class PreparedWrite implements Prepared {
     }
 
     private WritePlan newPlan(TableRules rules, List<@Nullable SqlType> known) {
-        return new WritePlan(syntax, rules, known, source -> new PreparedQuery(session, source, known)
-                .columns()
-                .size());
+        return new WritePlan(
+                syntax,
+                rules,
+                known,
+                source -> new PreparedQuery(session, source, known).columns().size());
     }
 
     private WritePlan plan(TableRules rules) {
@@ -159,10 +161,12 @@ final class PreparedWrite implements Prepared {
         List<@Nullable Object[]> all = new ArrayList<>();
 
         try (Rows rows = new PreparedQuery(session, now.returning(), new ArrayList<>(types))
-                .run(arguments, planned -> session.context(point)
-                        .replacing(
-                                now.rules().descriptor(),
-                                Overlay.replacing(now.rules().descriptor(), written)))) {
+                .run(
+                        arguments,
+                        planned -> session.context(point)
+                                .replacing(
+                                        now.rules().descriptor(),
+                                        Overlay.replacing(now.rules().descriptor(), written)))) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 all.add(row);
             }

@@ -48,13 +48,16 @@ record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands op
             query.rows().stream()
                     .flatMap(List::stream)
                     .filter(cell -> cell.position() < 0)
-                    .forEach(cell -> infer.accept(cell.expression(), parameter -> plan.rules()
-                            .descriptor()
-                            .columns()
-                            .get(cell.column())
-                            .type()));
-            infer.accept(query.tokens(), parameter -> planned.parameterType(parameter)
-                    .sql());
+                    .forEach(cell -> infer.accept(
+                            cell.expression(),
+                            parameter -> plan.rules()
+                                    .descriptor()
+                                    .columns()
+                                    .get(cell.column())
+                                    .type()));
+            infer.accept(
+                    query.tokens(),
+                    parameter -> planned.parameterType(parameter).sql());
         }
     }
 

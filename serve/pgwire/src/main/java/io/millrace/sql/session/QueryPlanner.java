@@ -199,12 +199,15 @@ final class QueryPlanner {
                 return plan;
             }
         }
-        EngineQuery engine = EngineQuery.of(query, arguments, view -> session.relations()
-                .compute(
-                        view,
-                        session.names().path(),
-                        session.settings().zone(),
-                        session.rights().now()));
+        EngineQuery engine = EngineQuery.of(
+                query,
+                arguments,
+                view -> session.relations()
+                        .compute(
+                                view,
+                                session.names().path(),
+                                session.settings().zone(),
+                                session.rights().now()));
         ReadCatalog catalog = catalog();
         catalog.add(engine.result());
         return new ReadPlan(new QuerySyntax(engine.outer()), catalog, arguments, false, this::served);

@@ -42,8 +42,9 @@ final class SchemaNames {
         return path().resolve(
                         written,
                         schemas(),
-                        name -> session.tables().descriptors().anyMatch(table -> table.name()
-                                        .equalsIgnoreCase(name))
+                        name -> session.tables()
+                                        .descriptors()
+                                        .anyMatch(table -> table.name().equalsIgnoreCase(name))
                                 || session.newestRelations().list().stream()
                                         .anyMatch(relation -> relation.name().equalsIgnoreCase(name)));
     }

@@ -274,28 +274,27 @@ public final class Session implements AutoCloseable {
     public Prepared prepare(List<Token> statement, List<@Nullable SqlType> declared) {
         beginRequest();
         Tokens tokens = new Tokens(statement);
-        Prepared prepared =
-                switch (tokens.peek().sql()) {
-                    case "begin",
-                            "start",
-                            "commit",
-                            "end",
-                            "rollback",
-                            "abort",
-                            "savepoint",
-                            "release",
-                            "set",
-                            "reset",
-                            "show",
-                            "unlisten",
-                            "discard" -> new Commands(this, tokens).read();
-                    case "declare" -> cursors.declare(tokens, declared);
-                    case "fetch", "move" -> cursors.fetch(tokens);
-                    case "close" -> cursors.close(tokens);
-                    case "prepare", "execute", "deallocate" -> statements.read(tokens);
-                    case "copy" -> copy(new Tokens(names.inStatement(tokens.until(Set.of()))));
-                    default -> keptQuery(tokens.until(Set.of()), declared);
-                };
+        Prepared prepared = switch (tokens.peek().sql()) {
+            case "begin",
+                    "start",
+                    "commit",
+                    "end",
+                    "rollback",
+                    "abort",
+                    "savepoint",
+                    "release",
+                    "set",
+                    "reset",
+                    "show",
+                    "unlisten",
+                    "discard" -> new Commands(this, tokens).read();
+            case "declare" -> cursors.declare(tokens, declared);
+            case "fetch", "move" -> cursors.fetch(tokens);
+            case "close" -> cursors.close(tokens);
+            case "prepare", "execute", "deallocate" -> statements.read(tokens);
+            case "copy" -> copy(new Tokens(names.inStatement(tokens.until(Set.of()))));
+            default -> keptQuery(tokens.until(Set.of()), declared);
+        };
         tokens.expectEnd();
         return prepared;
     }
@@ -483,15 +482,18 @@ public final class Session implements AutoCloseable {
                         && !hasWritten()
                         && uncommittedTables().own().isEmpty()
                 ? null
-                : new ProjectRelations.TransactionRows(transaction.keepsMoment(), topic -> moments.values().stream()
-                        .filter(table -> table.descriptor().topic().equals(topic))
-                        .findFirst()
-                        .map(table -> {
-                            SqlTable.requireReadable(table.descriptor().name(), table.state(), table.isSettled());
-                            return writes == null
-                                    ? table.storedRows(key -> true)
-                                    : writes.pending().rows(table);
-                        }));
+                : new ProjectRelations.TransactionRows(
+                        transaction.keepsMoment(),
+                        topic -> moments.values().stream()
+                                .filter(table -> table.descriptor().topic().equals(topic))
+                                .findFirst()
+                                .map(table -> {
+                                    SqlTable.requireReadable(
+                                            table.descriptor().name(), table.state(), table.isSettled());
+                                    return writes == null
+                                            ? table.storedRows(key -> true)
+                                            : writes.pending().rows(table);
+                                }));
     }
 
     /** For a plan that reads only the tables of this point. */

@@ -87,44 +87,43 @@ final class SessionFunctions implements RowExpression.Environment, SessionCaller
         } else if (arguments.size() < given.size()) {
             return null;
         }
-        Object result =
-                switch (function) {
-                    case "pg_stat_statements" ->
-                        JsonValues.write(session.database()
-                                .statistics()
-                                .rows(user -> isOperator.getAsBoolean() || user.equals(session.statisticsUser())));
-                    case "pg_stat_statements_reset" -> resetStatistics();
-                    case "nextval" -> nextValue(changed(function, arguments.get(0)));
-                    case "setval" ->
-                        set(
-                                changed(function, arguments.get(0)),
-                                Long.parseLong(arguments.get(1)),
-                                arguments.size() < 3 || TextValues.bool(arguments.get(2)));
-                    case "currval" -> current(resolve(path(arguments.get(0))));
-                    case "lastval" -> current(lastSequence);
-                    case "pg_get_serial_sequence" ->
-                        !session.allowsEdits()
-                                ? null
-                                : session.names()
-                                        .resolve(path(arguments.get(0)))
-                                        .flatMap(table -> sequences().ownedBy(table, arguments.get(1)))
-                                        .map(SessionFunctions::qualified)
-                                        .orElse(null);
-                    case "statement_timestamp" -> statementStart();
-                    case "clock_timestamp" -> Instant.now();
-                    case "uuidv7" -> TimeUuids.version7(Instant.now());
-                    case "uuid_generate_v1", "uuid_generate_v1mc" -> TimeUuids.version1(Instant.now());
-                    case "pg_stat_activity" ->
-                        JsonValues.write(others().map(other -> other.row(isOwnOrOperator(other)))
-                                .toList());
-                    case "pg_terminate_backend" -> signal(function, arguments.get(0), true);
-                    case "pg_cancel_backend" -> signal(function, arguments.get(0), false);
-                    case "pg_advisory_unlock_all" -> {
-                        session.unlockAdvisory();
-                        yield "";
-                    }
-                    default -> advisory(function, String.join(", ", arguments));
-                };
+        Object result = switch (function) {
+            case "pg_stat_statements" ->
+                JsonValues.write(session.database()
+                        .statistics()
+                        .rows(user -> isOperator.getAsBoolean() || user.equals(session.statisticsUser())));
+            case "pg_stat_statements_reset" -> resetStatistics();
+            case "nextval" -> nextValue(changed(function, arguments.get(0)));
+            case "setval" ->
+                set(
+                        changed(function, arguments.get(0)),
+                        Long.parseLong(arguments.get(1)),
+                        arguments.size() < 3 || TextValues.bool(arguments.get(2)));
+            case "currval" -> current(resolve(path(arguments.get(0))));
+            case "lastval" -> current(lastSequence);
+            case "pg_get_serial_sequence" ->
+                !session.allowsEdits()
+                        ? null
+                        : session.names()
+                                .resolve(path(arguments.get(0)))
+                                .flatMap(table -> sequences().ownedBy(table, arguments.get(1)))
+                                .map(SessionFunctions::qualified)
+                                .orElse(null);
+            case "statement_timestamp" -> statementStart();
+            case "clock_timestamp" -> Instant.now();
+            case "uuidv7" -> TimeUuids.version7(Instant.now());
+            case "uuid_generate_v1", "uuid_generate_v1mc" -> TimeUuids.version1(Instant.now());
+            case "pg_stat_activity" ->
+                JsonValues.write(
+                        others().map(other -> other.row(isOwnOrOperator(other))).toList());
+            case "pg_terminate_backend" -> signal(function, arguments.get(0), true);
+            case "pg_cancel_backend" -> signal(function, arguments.get(0), false);
+            case "pg_advisory_unlock_all" -> {
+                session.unlockAdvisory();
+                yield "";
+            }
+            default -> advisory(function, String.join(", ", arguments));
+        };
         return result == null ? null : result.toString();
     }
 

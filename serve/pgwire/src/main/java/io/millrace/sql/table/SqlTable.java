@@ -81,8 +81,9 @@ public final class SqlTable {
     /** Whether the session still reads under the same policies. Fails if it may no longer read the table. */
     boolean hasPoliciesOf(RowCondition visible) {
         return visible.policies()
-                .equals(Objects.requireNonNullElseGet(rights.now().policiesOf(served.descriptor()), () -> visibleRows()
-                        .policies()));
+                .equals(Objects.requireNonNullElseGet(
+                        rights.now().policiesOf(served.descriptor()),
+                        () -> visibleRows().policies()));
     }
 
     /** Waits for a table that is being loaded, and fails if it cannot be read. */

@@ -44,10 +44,12 @@ public record UncommittedTables(Set<String> hidden, Map<String, Table> own, Map<
     }
 
     public List<ServedIndex> indexesOf(String table, ServedTables committed) {
-        return Objects.requireNonNullElseGet(indexes.get(table), () -> committed
-                .find(table)
-                .map(served -> served.indexes().definitions())
-                .orElse(List.of()));
+        return Objects.requireNonNullElseGet(
+                indexes.get(table),
+                () -> committed
+                        .find(table)
+                        .map(served -> served.indexes().definitions())
+                        .orElse(List.of()));
     }
 
     /** Replaces the hidden tables among some moments, and adds the transaction's new ones. */

@@ -83,9 +83,11 @@ final class Client implements Runnable {
     private void converse(Settings settings) throws IOException {
         try (Session session = server.admit(settings, rights(), id, cancellation);
                 Conversation conversation = new Conversation(wire, session, activity)) {
-            session.attach(server::activities, () -> Optional.ofNullable(currentUser())
-                    .map(known -> known.role().includes(Role.OPERATE))
-                    .orElse(true));
+            session.attach(
+                    server::activities,
+                    () -> Optional.ofNullable(currentUser())
+                            .map(known -> known.role().includes(Role.OPERATE))
+                            .orElse(true));
             ProjectEdits edits = server.edits();
             if (edits != null) {
                 String address = socket.getInetAddress().getHostAddress();

@@ -74,16 +74,14 @@ public final class AvroSchema implements ParsedSchema {
 
     private static Incompatibility explain(SchemaCompatibility.Incompatibility found) {
         String detail = found.getMessage();
-        String reason =
-                switch (found.getType()) {
-                    case NAME_MISMATCH -> "it has another name (" + detail + ")";
-                    case FIXED_SIZE_MISMATCH -> "it has another size (" + detail + ")";
-                    case MISSING_ENUM_SYMBOLS -> "symbols are gone, and there is no default for them: " + detail;
-                    case READER_FIELD_MISSING_DEFAULT_VALUE ->
-                        "field '" + detail + "' is not in that data, and has no default";
-                    case TYPE_MISMATCH -> "the type is another one (" + detail + ")";
-                    case MISSING_UNION_BRANCH -> "the union lacks a type (" + detail + ")";
-                };
+        String reason = switch (found.getType()) {
+            case NAME_MISMATCH -> "it has another name (" + detail + ")";
+            case FIXED_SIZE_MISMATCH -> "it has another size (" + detail + ")";
+            case MISSING_ENUM_SYMBOLS -> "symbols are gone, and there is no default for them: " + detail;
+            case READER_FIELD_MISSING_DEFAULT_VALUE -> "field '" + detail + "' is not in that data, and has no default";
+            case TYPE_MISMATCH -> "the type is another one (" + detail + ")";
+            case MISSING_UNION_BRANCH -> "the union lacks a type (" + detail + ")";
+        };
         return new Incompatibility(found.getType().name(), found.getLocation(), reason);
     }
 }

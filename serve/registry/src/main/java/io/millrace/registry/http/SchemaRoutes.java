@@ -29,13 +29,18 @@ final class SchemaRoutes {
                 Route.get("/schemas/guids/{guid}", this::byGuid),
                 Route.get("/schemas/ids/{id}", this::byId),
                 Route.get("/schemas/ids/{id}/schema", call -> text(call, first(call))),
-                Route.get("/schemas/ids/{id}/subjects", call -> withId(call).stream()
-                        .map(version -> version.subject().toString())
-                        .distinct()
-                        .toList()),
-                Route.get("/schemas/ids/{id}/versions", call -> withId(call).stream()
-                        .map(version -> Map.of("subject", version.subject().toString(), "version", version.version()))
-                        .toList()));
+                Route.get(
+                        "/schemas/ids/{id}/subjects",
+                        call -> withId(call).stream()
+                                .map(version -> version.subject().toString())
+                                .distinct()
+                                .toList()),
+                Route.get(
+                        "/schemas/ids/{id}/versions",
+                        call -> withId(call).stream()
+                                .map(version ->
+                                        Map.of("subject", version.subject().toString(), "version", version.version()))
+                                .toList()));
     }
 
     private ObjectNode byGuid(Call call) {

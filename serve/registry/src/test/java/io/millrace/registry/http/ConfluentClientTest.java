@@ -75,14 +75,17 @@ class ConfluentClientTest {
                 .asString()
                 .contains("field 'c'");
         assertThatThrownBy(() -> client().register("java-refused", WRONG))
-                .isInstanceOfSatisfying(RestClientException.class, e -> assertThat(e.getErrorCode())
-                        .isEqualTo(409));
+                .isInstanceOfSatisfying(
+                        RestClientException.class,
+                        e -> assertThat(e.getErrorCode()).isEqualTo(409));
         assertThatThrownBy(() -> client().getLatestSchemaMetadata("java-nobody"))
-                .isInstanceOfSatisfying(RestClientException.class, e -> assertThat(e.getErrorCode())
-                        .isEqualTo(40401));
+                .isInstanceOfSatisfying(
+                        RestClientException.class,
+                        e -> assertThat(e.getErrorCode()).isEqualTo(40401));
         assertThatThrownBy(() -> client().getSchemaById(12345))
-                .isInstanceOfSatisfying(RestClientException.class, e -> assertThat(e.getErrorCode())
-                        .isEqualTo(40403));
+                .isInstanceOfSatisfying(
+                        RestClientException.class,
+                        e -> assertThat(e.getErrorCode()).isEqualTo(40403));
     }
 
     @Test

@@ -316,8 +316,9 @@ class RegistryApiTest {
         {"subject":"copied","version":1,"id":77,"guid":"%s","schema":"\\"bytes\\""}""".formatted(guid)))
                     .get();
         }
-        Await.until("the registry has read it", () -> registry.get("/schemas/guids/" + guid)
-                .contains("bytes"));
+        Await.until(
+                "the registry has read it",
+                () -> registry.get("/schemas/guids/" + guid).contains("bytes"));
         assertThat(registry.get("/schemas/guids/" + guid.replace('f', 'e'))).startsWith("404 40403");
         assertThat(registry.get("/schemas/guids/none")).startsWith("404 40403");
         registry.delete("/subjects/copied");

@@ -283,11 +283,12 @@ public final class RowCursor {
         DerivedData derived = part.segment().derived();
         return where.isAll()
                 || !part.segment().isSealed()
-                || where.alternatives().stream().anyMatch(alternative -> alternative.domains().entrySet().stream()
-                        .noneMatch(domain -> domain.getKey().column() >= 0
-                                && derived.bounds(domain.getKey(), reader)
-                                        .intersect(domain.getValue())
-                                        .isEmpty()));
+                || where.alternatives().stream()
+                        .anyMatch(alternative -> alternative.domains().entrySet().stream()
+                                .noneMatch(domain -> domain.getKey().column() >= 0
+                                        && derived.bounds(domain.getKey(), reader)
+                                                .intersect(domain.getValue())
+                                                .isEmpty()));
     }
 
     private @Nullable Position advanceInOrder() {

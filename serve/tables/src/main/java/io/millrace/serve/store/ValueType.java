@@ -291,12 +291,11 @@ public record ValueType(Kind kind, int precision, int scale) {
     }
 
     void writeJson(Object cell, JsonOutput out) {
-        boolean isQuoted =
-                switch (kind) {
-                    case DATE, TIME, TIMESTAMP, TIMESTAMP_LTZ -> true;
-                    case FLOAT, DOUBLE -> !Double.isFinite(toDouble((Long) cell));
-                    default -> false;
-                };
+        boolean isQuoted = switch (kind) {
+            case DATE, TIME, TIMESTAMP, TIMESTAMP_LTZ -> true;
+            case FLOAT, DOUBLE -> !Double.isFinite(toDouble((Long) cell));
+            default -> false;
+        };
         if (kind == Kind.TEXT) {
             out.quoted((byte[]) cell);
         } else if (isQuoted) {

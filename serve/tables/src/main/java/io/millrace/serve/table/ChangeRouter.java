@@ -132,8 +132,9 @@ final class ChangeRouter {
                     && (long) cells.size() * combinations.size() <= MAX_KEYS) {
                 columns.add(list.getKey());
                 combinations = combinations.stream()
-                        .flatMap(first -> cells.stream().map(cell -> Stream.concat(first.stream(), Stream.of(cell))
-                                .toList()))
+                        .flatMap(first -> cells.stream()
+                                .map(cell -> Stream.concat(first.stream(), Stream.of(cell))
+                                        .toList()))
                         .toList();
             }
         }

@@ -66,10 +66,11 @@ public record RowCondition(
         return table.visibleKey().containsAll(columns())
                 && (permitted == null
                         || (!permitted.canChange()
-                                && permitted.columns().stream().allMatch(position -> table.visibleKey()
-                                        .contains(table.storedColumns()
-                                                .get(position)
-                                                .name()))));
+                                && permitted.columns().stream()
+                                        .allMatch(position -> table.visibleKey()
+                                                .contains(table.storedColumns()
+                                                        .get(position)
+                                                        .name()))));
     }
 
     /** Tests the JSON of rows. Anything but a JSON object fails, unless the condition {@link #isAll}. */

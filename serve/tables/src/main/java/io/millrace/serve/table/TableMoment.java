@@ -153,9 +153,10 @@ public final class TableMoment {
         String after = query.after();
         // A look at the first rows is not worth sorting all keys.
         boolean isPreview = after == null
-                && query.filters().stream().noneMatch(filter -> descriptor()
-                        .primaryKey()
-                        .contains(filter.column().name()))
+                && query.filters().stream()
+                        .noneMatch(filter -> descriptor()
+                                .primaryKey()
+                                .contains(filter.column().name()))
                 && query.orders().equals(TableQuery.defaultOrders(descriptor()));
         Search search = new Search(
                 rows,

@@ -134,34 +134,31 @@ final class AvroResolution {
     /** @param isMixed whether the value is one of several non-null branches of a union */
     private static AvroField value(
             Schema writer, @Nullable Schema reader, LogicalType type, @Nullable BitSet neededFields, boolean isMixed) {
-        AvroField field =
-                switch (type.getTypeRoot()) {
-                    case BOOLEAN -> writer.getType() == Schema.Type.BOOLEAN ? new BooleanField() : null;
-                    case TINYINT, SMALLINT, INTEGER, DATE ->
-                        writer.getType() == Schema.Type.INT ? new IntegerField(type, 1) : null;
-                    case TIME_WITHOUT_TIME_ZONE -> time(writer, type);
-                    case BIGINT -> isWhole(writer) ? new LongField() : null;
-                    case FLOAT ->
-                        isWhole(writer) || writer.getType() == Schema.Type.FLOAT
-                                ? new FloatingField(writer.getType(), type)
-                                : null;
-                    case DOUBLE ->
-                        isWhole(writer)
-                                        || writer.getType() == Schema.Type.FLOAT
-                                        || writer.getType() == Schema.Type.DOUBLE
-                                ? new FloatingField(writer.getType(), type)
-                                : null;
-                    case CHAR, VARCHAR -> text(writer, reader);
-                    case BINARY, VARBINARY -> isBytes(writer) ? new BinaryField(BinaryField.length(writer)) : null;
-                    case DECIMAL -> decimal(writer, (DecimalType) type);
-                    case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                        isWhole(writer) ? new TimestampField(type, AvroSchemas.perMilli(writer)) : null;
-                    case ARRAY -> array(writer, reader, (ArrayType) type);
-                    case MAP -> map(writer, reader, ((MapType) type).getValueType());
-                    case MULTISET -> map(writer, reader, new IntType(false));
-                    case ROW -> row(writer, reader, (RowType) type, neededFields);
-                    default -> throw new NotNativeException("type " + type + " in format 'avro'");
-                };
+        AvroField field = switch (type.getTypeRoot()) {
+            case BOOLEAN -> writer.getType() == Schema.Type.BOOLEAN ? new BooleanField() : null;
+            case TINYINT, SMALLINT, INTEGER, DATE ->
+                writer.getType() == Schema.Type.INT ? new IntegerField(type, 1) : null;
+            case TIME_WITHOUT_TIME_ZONE -> time(writer, type);
+            case BIGINT -> isWhole(writer) ? new LongField() : null;
+            case FLOAT ->
+                isWhole(writer) || writer.getType() == Schema.Type.FLOAT
+                        ? new FloatingField(writer.getType(), type)
+                        : null;
+            case DOUBLE ->
+                isWhole(writer) || writer.getType() == Schema.Type.FLOAT || writer.getType() == Schema.Type.DOUBLE
+                        ? new FloatingField(writer.getType(), type)
+                        : null;
+            case CHAR, VARCHAR -> text(writer, reader);
+            case BINARY, VARBINARY -> isBytes(writer) ? new BinaryField(BinaryField.length(writer)) : null;
+            case DECIMAL -> decimal(writer, (DecimalType) type);
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
+                isWhole(writer) ? new TimestampField(type, AvroSchemas.perMilli(writer)) : null;
+            case ARRAY -> array(writer, reader, (ArrayType) type);
+            case MAP -> map(writer, reader, ((MapType) type).getValueType());
+            case MULTISET -> map(writer, reader, new IntType(false));
+            case ROW -> row(writer, reader, (RowType) type, neededFields);
+            default -> throw new NotNativeException("type " + type + " in format 'avro'");
+        };
         if (field == null && (isMixed || isConverted(writer, type))) {
             field = ConvertedField.of(writer, type);
         }

@@ -167,38 +167,36 @@ final class AvroSchemas {
     }
 
     private static Schema of(org.apache.flink.table.types.logical.LogicalType type, String name) {
-        Schema schema =
-                switch (type.getTypeRoot()) {
-                    case NULL -> Schema.create(Schema.Type.NULL);
-                    case BOOLEAN -> Schema.create(Schema.Type.BOOLEAN);
-                    case TINYINT, SMALLINT, INTEGER -> Schema.create(Schema.Type.INT);
-                    case BIGINT -> Schema.create(Schema.Type.LONG);
-                    case FLOAT -> Schema.create(Schema.Type.FLOAT);
-                    case DOUBLE -> Schema.create(Schema.Type.DOUBLE);
-                    case CHAR, VARCHAR -> Schema.create(Schema.Type.STRING);
-                    case BINARY, VARBINARY -> Schema.create(Schema.Type.BYTES);
-                    case DATE -> LogicalTypes.date().addToSchema(Schema.create(Schema.Type.INT));
-                    case TIME_WITHOUT_TIME_ZONE ->
-                        ofMillis(type, LogicalTypes.timeMillis(), Schema.create(Schema.Type.INT));
-                    case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                        ofMillis(type, LogicalTypes.timestampMillis(), Schema.create(Schema.Type.LONG));
-                    case DECIMAL -> {
-                        DecimalType decimal = (DecimalType) type;
-                        yield LogicalTypes.decimal(decimal.getPrecision(), decimal.getScale())
-                                .addToSchema(Schema.create(Schema.Type.BYTES));
-                    }
-                    case ARRAY -> Schema.createArray(of(((ArrayType) type).getElementType(), name));
-                    case MAP -> {
-                        requireText(((MapType) type).getKeyType(), type);
-                        yield Schema.createMap(of(((MapType) type).getValueType(), name));
-                    }
-                    case MULTISET -> {
-                        requireText(((MultisetType) type).getElementType(), type);
-                        yield Schema.createMap(of(new IntType(), name));
-                    }
-                    case ROW -> record((RowType) type, name);
-                    default -> throw notNative(type);
-                };
+        Schema schema = switch (type.getTypeRoot()) {
+            case NULL -> Schema.create(Schema.Type.NULL);
+            case BOOLEAN -> Schema.create(Schema.Type.BOOLEAN);
+            case TINYINT, SMALLINT, INTEGER -> Schema.create(Schema.Type.INT);
+            case BIGINT -> Schema.create(Schema.Type.LONG);
+            case FLOAT -> Schema.create(Schema.Type.FLOAT);
+            case DOUBLE -> Schema.create(Schema.Type.DOUBLE);
+            case CHAR, VARCHAR -> Schema.create(Schema.Type.STRING);
+            case BINARY, VARBINARY -> Schema.create(Schema.Type.BYTES);
+            case DATE -> LogicalTypes.date().addToSchema(Schema.create(Schema.Type.INT));
+            case TIME_WITHOUT_TIME_ZONE -> ofMillis(type, LogicalTypes.timeMillis(), Schema.create(Schema.Type.INT));
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
+                ofMillis(type, LogicalTypes.timestampMillis(), Schema.create(Schema.Type.LONG));
+            case DECIMAL -> {
+                DecimalType decimal = (DecimalType) type;
+                yield LogicalTypes.decimal(decimal.getPrecision(), decimal.getScale())
+                        .addToSchema(Schema.create(Schema.Type.BYTES));
+            }
+            case ARRAY -> Schema.createArray(of(((ArrayType) type).getElementType(), name));
+            case MAP -> {
+                requireText(((MapType) type).getKeyType(), type);
+                yield Schema.createMap(of(((MapType) type).getValueType(), name));
+            }
+            case MULTISET -> {
+                requireText(((MultisetType) type).getElementType(), type);
+                yield Schema.createMap(of(new IntType(), name));
+            }
+            case ROW -> record((RowType) type, name);
+            default -> throw notNative(type);
+        };
         return type.isNullable() && schema.getType() != Schema.Type.NULL
                 ? Schema.createUnion(Schema.create(Schema.Type.NULL), schema)
                 : schema;

@@ -174,15 +174,14 @@ final class RandomRows {
             return evolved(row).copy(nullable);
         }
         boolean changes = random.nextInt(3) == 0;
-        LogicalType other =
-                switch (type.getTypeRoot()) {
-                    case INTEGER -> changes ? new BigIntType() : new DoubleType();
-                    case BIGINT -> changes ? new FloatType() : type;
-                    case FLOAT -> changes ? new DoubleType() : type;
-                    case VARBINARY -> changes ? new IntType() : type;
-                    case ARRAY -> new ArrayType(evolved(((ArrayType) type).getElementType()));
-                    default -> type;
-                };
+        LogicalType other = switch (type.getTypeRoot()) {
+            case INTEGER -> changes ? new BigIntType() : new DoubleType();
+            case BIGINT -> changes ? new FloatType() : type;
+            case FLOAT -> changes ? new DoubleType() : type;
+            case VARBINARY -> changes ? new IntType() : type;
+            case ARRAY -> new ArrayType(evolved(((ArrayType) type).getElementType()));
+            default -> type;
+        };
         return other.copy(nullable);
     }
 }

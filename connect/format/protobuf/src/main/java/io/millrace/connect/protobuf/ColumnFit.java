@@ -188,13 +188,12 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
                         ? decimal(new BigDecimal(digits), type)
                         : StringData.fromString(digits);
             }
-            Object narrow =
-                    switch (root) {
-                        case TINYINT -> (byte) number;
-                        case SMALLINT -> (short) number;
-                        case INTEGER -> (int) number;
-                        default -> number;
-                    };
+            Object narrow = switch (root) {
+                case TINYINT -> (byte) number;
+                case SMALLINT -> (short) number;
+                case INTEGER -> (int) number;
+                default -> number;
+            };
             if (((Number) narrow).longValue() != number || (isUnsigned && number < 0)) {
                 throw new DecodeException("not a valid " + type.asSummaryString() + ": "
                         + (isUnsigned ? Long.toUnsignedString(number) : Long.toString(number)));

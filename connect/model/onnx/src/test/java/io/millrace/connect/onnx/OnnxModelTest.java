@@ -114,8 +114,9 @@ class OnnxModelTest {
                         declare("a INT, b INT", "y FLOAT, z INT"))
                 .forEach((message, declared) -> assertThatThrownBy(declared::open)
                         .hasMessageContaining(message)
-                        .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.hint())
-                                .contains("FLOAT[-1, 2]")));
+                        .isInstanceOfSatisfying(
+                                MillraceException.class,
+                                e -> assertThat(e.hint()).contains("FLOAT[-1, 2]")));
     }
 
     @Test

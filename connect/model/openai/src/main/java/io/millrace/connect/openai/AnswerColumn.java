@@ -28,13 +28,12 @@ enum AnswerColumn {
     static List<AnswerColumn> of(RowType output, Task task) {
         List<AnswerColumn> columns = new ArrayList<>();
         for (RowType.RowField field : output.getFields()) {
-            AnswerColumn column =
-                    switch (field.getName()) {
-                        case "error-string" -> ERROR;
-                        case "http-status-code" -> STATUS;
-                        case "http-headers-map" -> HEADERS;
-                        default -> ANSWER;
-                    };
+            AnswerColumn column = switch (field.getName()) {
+                case "error-string" -> ERROR;
+                case "http-status-code" -> STATUS;
+                case "http-headers-map" -> HEADERS;
+                default -> ANSWER;
+            };
             if (!field.getType().equals(column.type(task))) {
                 throw new ValidationException("OUTPUT column '" + field.getName() + "' has to be "
                         + column.type(task).asSummaryString() + ".");

@@ -63,8 +63,9 @@ enum Task {
                     .ifPresent(value -> body.putPOJO(option.key().replace('-', '_'), value));
         }
         options.getOptional(OpenAiOptions.STOP).ifPresent(stop -> body.putPOJO("stop", stop.split(",")));
-        options.getOptional(OpenAiOptions.RESPONSE_FORMAT).ifPresent(format -> body.putObject("response_format")
-                .put("type", format.name().toLowerCase(Locale.ROOT)));
+        options.getOptional(OpenAiOptions.RESPONSE_FORMAT)
+                .ifPresent(format -> body.putObject("response_format")
+                        .put("type", format.name().toLowerCase(Locale.ROOT)));
         return body.toString();
     }
 

@@ -79,8 +79,9 @@ public record Collation(Provider provider, String locale, boolean isDeterministi
     public static Stream<Collation> allPredefined() {
         return Stream.concat(
                 Stream.of(C, CODE_POINT),
-                Stream.of(Provider.ICU, Provider.LIBC).flatMap(provider -> IcuCollators.locales().stream()
-                        .map(locale -> new Collation(provider, locale, true, ""))));
+                Stream.of(Provider.ICU, Provider.LIBC)
+                        .flatMap(provider -> IcuCollators.locales().stream()
+                                .map(locale -> new Collation(provider, locale, true, ""))));
     }
 
     public static Collation parse(String code) {

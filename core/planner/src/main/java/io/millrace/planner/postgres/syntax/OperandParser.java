@@ -237,15 +237,14 @@ final class OperandParser {
         boolean isPlain = path.size() == 2 && Set.of("public", "pg_catalog").contains(path.get(0));
         String name = isPlain ? path.get(1) : String.join(".", path);
         in.expect("(");
-        Expr.Call special =
-                switch (name) {
-                    case "extract" -> extract(start);
-                    case "position" -> position(start);
-                    case "trim" -> trim(start);
-                    case "substring" -> withKeywords(start, name, "from", "for");
-                    case "overlay" -> withKeywords(start, name, "placing", "from", "for");
-                    default -> null;
-                };
+        Expr.Call special = switch (name) {
+            case "extract" -> extract(start);
+            case "position" -> position(start);
+            case "trim" -> trim(start);
+            case "substring" -> withKeywords(start, name, "from", "for");
+            case "overlay" -> withKeywords(start, name, "placing", "from", "for");
+            default -> null;
+        };
         return special != null ? special : plainCall(start, name);
     }
 

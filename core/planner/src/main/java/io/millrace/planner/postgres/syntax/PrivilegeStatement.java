@@ -46,14 +46,13 @@ public sealed interface PrivilegeStatement {
             String names = objects.stream()
                     .map(path -> path.stream().map(Clause::quoted).collect(Collectors.joining(".")))
                     .collect(Collectors.joining(", "));
-            String on =
-                    switch (scope) {
-                        case DEFAULT_TABLES -> "TABLES";
-                        case ALL_TABLES -> "ALL TABLES IN SCHEMA " + names;
-                        case RELATION -> "TABLE " + names;
-                        case DEFAULT_SCHEMAS -> "SCHEMAS";
-                        case SCHEMA -> "SCHEMA " + names;
-                    };
+            String on = switch (scope) {
+                case DEFAULT_TABLES -> "TABLES";
+                case ALL_TABLES -> "ALL TABLES IN SCHEMA " + names;
+                case RELATION -> "TABLE " + names;
+                case DEFAULT_SCHEMAS -> "SCHEMAS";
+                case SCHEMA -> "SCHEMA " + names;
+            };
             return (scope.isDefault() ? "ALTER DEFAULT PRIVILEGES " : "")
                     + (scope.isDefault() && !objects.isEmpty() ? "IN SCHEMA " + names + " " : "")
                     + (isGrant ? "GRANT " : "REVOKE ") + describePrivileges() + " ON " + on

@@ -224,8 +224,9 @@ final class QueryParser {
             throw at.error("There are more than " + MAX_GROUPING_SETS + " grouping sets", null);
         }
         return left.stream()
-                .flatMap(first -> right.stream().map(second -> Stream.concat(first.stream(), second.stream())
-                        .toList()))
+                .flatMap(first -> right.stream()
+                        .map(second ->
+                                Stream.concat(first.stream(), second.stream()).toList()))
                 .toList();
     }
 

@@ -18,18 +18,17 @@ public final class BuiltIns {
     private BuiltIns() {}
 
     public static Call call(String name, LogicalType type, List<Expression> operands) {
-        String syntax =
-                switch (name) {
-                    case "+", "-" ->
-                        operands.size() == 1 ? "PREFIX" : type.is(LogicalTypeFamily.TIMESTAMP) ? "SPECIAL" : "BINARY";
-                    case "||", "|", "PATTERN_CONCAT" -> "BINARY";
-                    case "IS FALSE" -> "POSTFIX";
-                    case "FINAL", "SKIP TO FIRST", "SKIP TO LAST" -> "PREFIX";
-                    case "LIKE", "ITEM", "ARRAY", "ROW", "PATTERN_QUANTIFIER", "PATTERN_PERMUTE" -> "SPECIAL";
-                    case "LOCALTIMESTAMP", "CURRENT_DATE" -> "FUNCTION_ID";
-                    case "COUNT" -> "FUNCTION_STAR";
-                    default -> null;
-                };
+        String syntax = switch (name) {
+            case "+", "-" ->
+                operands.size() == 1 ? "PREFIX" : type.is(LogicalTypeFamily.TIMESTAMP) ? "SPECIAL" : "BINARY";
+            case "||", "|", "PATTERN_CONCAT" -> "BINARY";
+            case "IS FALSE" -> "POSTFIX";
+            case "FINAL", "SKIP TO FIRST", "SKIP TO LAST" -> "PREFIX";
+            case "LIKE", "ITEM", "ARRAY", "ROW", "PATTERN_QUANTIFIER", "PATTERN_PERMUTE" -> "SPECIAL";
+            case "LOCALTIMESTAMP", "CURRENT_DATE" -> "FUNCTION_ID";
+            case "COUNT" -> "FUNCTION_STAR";
+            default -> null;
+        };
         return syntax == null
                 ? builtIn(name, type, operands)
                 : new Call(new FunctionIdentifier.BuiltIn(name, 1, syntax), operands, type);

@@ -307,8 +307,9 @@ public final class Functions {
         add("current_timestamp()", (casts, a) -> BuiltIns.strict("NOW", instant));
         add("localtimestamp()", (casts, a) -> BuiltIns.strict("LOCALTIMESTAMP", Type.timestamp(Kind.TIMESTAMP, 3)));
         add("current_date()", (casts, a) -> BuiltIns.strict("CURRENT_DATE", Type.DATE));
-        add("proctime()", (casts, a) -> BuiltIns.strict("PROCTIME", instant)
-                .from(Value.Origin.PROCESSING_TIME, List.of()));
+        add(
+                "proctime()",
+                (casts, a) -> BuiltIns.strict("PROCTIME", instant).from(Value.Origin.PROCESSING_TIME, List.of()));
         add(
                 "age(timestamptz, timestamptz)",
                 (casts, a) -> kernel(

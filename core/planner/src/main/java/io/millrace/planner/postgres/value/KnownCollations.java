@@ -79,9 +79,9 @@ public record KnownCollations(UserTypes types) {
                                         ? Stream.of(it.collation())
                                         : Stream.empty()),
                         type)
-                .or(() -> Optional.ofNullable(
-                        PREDEFINED.computeIfAbsent(type, absent -> withType(Collation.allPredefined(), type)
-                                .orElse(null))));
+                .or(() -> Optional.ofNullable(PREDEFINED.computeIfAbsent(
+                        type,
+                        absent -> withType(Collation.allPredefined(), type).orElse(null))));
     }
 
     /** The same; for no type, the default. */

@@ -184,12 +184,11 @@ public final class Operators {
 
     /** IEEE 754 differs only if the side that is said to be greater can be NaN; for an equality, if both can. */
     private List<Value> floatOperands(String symbol, List<Value> operands) {
-        List<Value> greater =
-                switch (symbol) {
-                    case ">", ">=" -> operands.subList(0, 1);
-                    case "<", "<=" -> operands.subList(1, 2);
-                    default -> operands;
-                };
+        List<Value> greater = switch (symbol) {
+            case ">", ">=" -> operands.subList(0, 1);
+            case "<", "<=" -> operands.subList(1, 2);
+            default -> operands;
+        };
         if (ordersNan
                 || greater.stream()
                         .anyMatch(

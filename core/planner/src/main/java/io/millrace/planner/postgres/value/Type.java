@@ -136,9 +136,10 @@ public record Type(Kind kind, LogicalType logical) {
     public static boolean isRecord(LogicalType type) {
         return type instanceof RowType row
                 && row.getFieldCount() > 0
-                && row.getFields().stream().allMatch(field -> field.getDescription()
-                        .filter(RECORD_FIELD::equals)
-                        .isPresent());
+                && row.getFields().stream()
+                        .allMatch(field -> field.getDescription()
+                                .filter(RECORD_FIELD::equals)
+                                .isPresent());
     }
 
     /** The type of Flink that holds it. */

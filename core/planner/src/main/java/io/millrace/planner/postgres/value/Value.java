@@ -72,12 +72,11 @@ public record Value(
 
     /** @param declared says whether the column is a time attribute */
     public static Value of(Column column, LogicalType declared) {
-        Origin origin =
-                switch (TimeAttributes.kind(declared)) {
-                    case ROWTIME -> Origin.EVENT_TIME;
-                    case PROCTIME -> Origin.PROCESSING_TIME;
-                    case REGULAR -> Origin.OTHER;
-                };
+        Origin origin = switch (TimeAttributes.kind(declared)) {
+            case ROWTIME -> Origin.EVENT_TIME;
+            case PROCTIME -> Origin.PROCESSING_TIME;
+            case REGULAR -> Origin.OTHER;
+        };
         return of(column.reference()).from(origin, List.of());
     }
 

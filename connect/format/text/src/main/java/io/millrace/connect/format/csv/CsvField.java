@@ -197,13 +197,12 @@ final class CsvField {
 
     private int time(byte[] in, int from, int to) {
         int millis = temporal.time(in, from, to);
-        int unit =
-                switch (LogicalTypeChecks.getPrecision(type)) {
-                    case 0 -> 1000;
-                    case 1 -> 100;
-                    case 2 -> 10;
-                    default -> 1;
-                };
+        int unit = switch (LogicalTypeChecks.getPrecision(type)) {
+            case 0 -> 1000;
+            case 1 -> 100;
+            case 2 -> 10;
+            default -> 1;
+        };
         return millis / unit * unit;
     }
 

@@ -23,17 +23,16 @@ final class JsonSchemaOfTable {
     }
 
     private static void describe(LogicalType type, ObjectNode into) {
-        String name =
-                switch (type.getTypeRoot()) {
-                    case BOOLEAN -> "boolean";
-                    case TINYINT, SMALLINT, INTEGER, BIGINT, INTERVAL_YEAR_MONTH, INTERVAL_DAY_TIME -> "integer";
-                    case FLOAT, DOUBLE, DECIMAL -> "number";
-                    case ARRAY -> "array";
-                    case MAP, MULTISET, ROW -> "object";
-                    case VARIANT -> "";
-                    case NULL -> "null";
-                    default -> "string";
-                };
+        String name = switch (type.getTypeRoot()) {
+            case BOOLEAN -> "boolean";
+            case TINYINT, SMALLINT, INTEGER, BIGINT, INTERVAL_YEAR_MONTH, INTERVAL_DAY_TIME -> "integer";
+            case FLOAT, DOUBLE, DECIMAL -> "number";
+            case ARRAY -> "array";
+            case MAP, MULTISET, ROW -> "object";
+            case VARIANT -> "";
+            case NULL -> "null";
+            default -> "string";
+        };
         if (name.isEmpty()) {
             return; // whatever it is
         } else if (type.isNullable() && !type.is(LogicalTypeRoot.NULL)) {

@@ -331,18 +331,17 @@ class CsvFormatTest {
     }
 
     private static String field(LogicalType type, Random random) {
-        String text =
-                switch (type.getTypeRoot()) {
-                    case INTEGER, BIGINT -> TEXTS[1 + random.nextInt(5)];
-                    case DOUBLE, DECIMAL -> TEXTS[1 + random.nextInt(8)];
-                    case BOOLEAN -> TEXTS[9 + random.nextInt(3)];
-                    case DATE -> TEXTS[17 + random.nextInt(3)];
-                    case TIME_WITHOUT_TIME_ZONE -> TEXTS[20 + random.nextInt(3)];
-                    case TIMESTAMP_WITHOUT_TIME_ZONE -> TEXTS[23 + random.nextInt(3)];
-                    case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> TEXTS[26];
-                    case VARBINARY -> TEXTS[27];
-                    default -> TEXTS[random.nextInt(TEXTS.length)];
-                };
+        String text = switch (type.getTypeRoot()) {
+            case INTEGER, BIGINT -> TEXTS[1 + random.nextInt(5)];
+            case DOUBLE, DECIMAL -> TEXTS[1 + random.nextInt(8)];
+            case BOOLEAN -> TEXTS[9 + random.nextInt(3)];
+            case DATE -> TEXTS[17 + random.nextInt(3)];
+            case TIME_WITHOUT_TIME_ZONE -> TEXTS[20 + random.nextInt(3)];
+            case TIMESTAMP_WITHOUT_TIME_ZONE -> TEXTS[23 + random.nextInt(3)];
+            case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> TEXTS[26];
+            case VARBINARY -> TEXTS[27];
+            default -> TEXTS[random.nextInt(TEXTS.length)];
+        };
         boolean quote = random.nextInt(5) == 0 || text.contains(",") || text.contains("\"") || text.contains("\n");
         return quote ? "\"" + text.replace("\"", "\"\"") + "\"" : text;
     }

@@ -194,14 +194,13 @@ class JsonEncoderTest {
     private static String text(Random random) {
         List<String> parts = new ArrayList<>();
         for (int i = random.nextInt(12); i > 0; i--) {
-            int codePoint =
-                    switch (random.nextInt(6)) {
-                        case 0 -> random.nextInt(0x20);
-                        case 1 -> 0x80 + random.nextInt(0x700);
-                        case 2 -> 0x4E00 + random.nextInt(0x1000);
-                        case 3 -> 0x1F600 + random.nextInt(0x40);
-                        default -> 0x20 + random.nextInt(0x60);
-                    };
+            int codePoint = switch (random.nextInt(6)) {
+                case 0 -> random.nextInt(0x20);
+                case 1 -> 0x80 + random.nextInt(0x700);
+                case 2 -> 0x4E00 + random.nextInt(0x1000);
+                case 3 -> 0x1F600 + random.nextInt(0x40);
+                default -> 0x20 + random.nextInt(0x60);
+            };
             parts.add(Character.toString(codePoint));
         }
         return String.join("", parts);
