@@ -34,6 +34,9 @@ public final class PeerUser {
     private static final int UID = 4;
     private static final int INODE = 6;
 
+    /** In place of a user id. */
+    private static final String CLOSED = "";
+
     /** The list is not read at one moment, so a socket can be missed while others close. */
     private static final int ATTEMPTS = 3;
 
@@ -42,22 +45,25 @@ public final class PeerUser {
 
     private PeerUser() {}
 
-    public static boolean isOwn(Socket accepted) {
-        return isOwn(accepted.getRemoteSocketAddress(), accepted.getLocalSocketAddress());
+    public enum Owner {
+        OWN,
+        OTHER,
+        /** The client has closed its socket, or is on another machine, or the lookup has failed. */
+        UNKNOWN
     }
 
-    /** False also if the client has closed its socket, or if the lookup fails. */
-    public static boolean isOwn(@Nullable SocketAddress client, @Nullable SocketAddress server) {
+    public static Owner of(@Nullable SocketAddress client, @Nullable SocketAddress server) {
         if (!(client instanceof InetSocketAddress from && server instanceof InetSocketAddress to)) {
-            return false;
+            return Owner.UNKNOWN;
         }
         try {
             Optional<String> owner = IS_LINUX ? ownerOf(from, to) : Optional.empty();
-            return owner.isPresent()
-                    ? owner.get().equals(ownUid())
-                    : from.getAddress().isLoopbackAddress() && !listsSockets();
+            if (owner.isEmpty()) {
+                return from.getAddress().isLoopbackAddress() && !listsSockets() ? Owner.OWN : Owner.UNKNOWN;
+            }
+            return owner.get().equals(CLOSED) ? Owner.UNKNOWN : owner.get().equals(ownUid()) ? Owner.OWN : Owner.OTHER;
         } catch (IOException e) {
-            return false;
+            return Owner.UNKNOWN;
         }
     }
 
@@ -84,8 +90,8 @@ public final class PeerUser {
                 String[] fields = start < 0
                         ? null
                         : line.substring(start + ends.length()).strip().split(" +", -1);
-                if (fields != null && !fields[INODE].equals("0")) {
-                    return Optional.of(fields[UID]);
+                if (fields != null) {
+                    return Optional.of(fields[INODE].equals("0") ? CLOSED : fields[UID]);
                 }
             }
             return Optional.empty();

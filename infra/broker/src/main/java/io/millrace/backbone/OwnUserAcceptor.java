@@ -64,8 +64,12 @@ final class OwnUserAcceptor extends DataPlaneAcceptor {
     /** Kafka closes a connection that is throttled, and logs no error for it. */
     @Override
     public void configureAcceptedSocketChannel(SocketChannel channel) {
-        if (!PeerUser.isOwn(channel.socket())) {
+        PeerUser.Owner owner = PeerUser.of(
+                channel.socket().getRemoteSocketAddress(), channel.socket().getLocalSocketAddress());
+        if (owner == PeerUser.Owner.OTHER) { // not for a probe of the port, which has left already
             warn(channel.socket().getLocalPort());
+        }
+        if (owner != PeerUser.Owner.OWN) {
             connectionQuotas().dec(listenerName(), channel.socket().getInetAddress());
             throw new ConnectionThrottledException(channel.socket().getInetAddress(), 0, 0);
         }
