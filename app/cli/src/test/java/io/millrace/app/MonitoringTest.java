@@ -59,7 +59,8 @@ class MonitoringTest {
             Await.until("it listens", () -> page(up) != null);
             String page = page(up);
             Await.until("tables can be read", () -> ask(page + "/ready").statusCode() == 200);
-            try (ServerProcess server = ServerProcess.start((port, data) -> command(prometheus, page, port, data))) {
+            try (ServerProcess server =
+                    ServerProcess.startAsSelf((port, data) -> command(prometheus, page, port, data))) {
                 Map<String, String> silent = queries();
                 assertThat(silent).hasSizeGreaterThan(20);
                 String base = "http://127.0.0.1:" + server.port();

@@ -75,7 +75,9 @@ public record HttpAddress(
     public boolean trusts(InetSocketAddress client, InetSocketAddress server) {
         return switch (trust) {
             case NOBODY -> false;
-            case OWN_USER -> (access == null || isLocalhost(client.getAddress())) && PeerUser.of(client, server) == PeerUser.Owner.OWN;
+            case OWN_USER ->
+                (access == null || isLocalhost(client.getAddress()))
+                        && PeerUser.of(client, server) == PeerUser.Owner.OWN;
             case EVERYBODY -> true;
         };
     }
