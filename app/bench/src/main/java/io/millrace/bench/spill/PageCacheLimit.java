@@ -14,7 +14,7 @@ final class PageCacheLimit {
     static final String READ = "read_bytes:";
     private static final String WRITTEN = "write_bytes:";
 
-    /** GNU's {@code dd} calls {@code posix_fadvise}, which Java 17 cannot. */
+    /** GNU's {@code dd} calls {@code posix_fadvise}. */
     private static final List<String> EVICT = List.of(
             "dd", "if=/dev/null", "of={}", "oflag=nocache", "conv=nocreat,notrunc,fdatasync", "count=0", "status=none");
 

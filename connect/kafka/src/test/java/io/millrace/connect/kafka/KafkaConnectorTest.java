@@ -131,6 +131,7 @@ class KafkaConnectorTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '"',
             value = {
                 "scan.startup.mode | newest | 'scan.startup.mode' has an invalid value 'newest'",
                 "topic-pattern | o.* | 'topic' and 'topic-pattern' are both given",

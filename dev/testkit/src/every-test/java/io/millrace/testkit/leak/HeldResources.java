@@ -31,13 +31,12 @@ final class HeldResources {
                 .toList();
     }
 
-    @SuppressWarnings("deprecation") // Java 17 has no threadId()
     private static List<Resource> threads() {
         return Thread.getAllStackTraces().entrySet().stream()
                 .map(entry -> new Resource(
                         Kind.THREAD,
                         entry.getKey().getName(),
-                        entry.getKey().getId(),
+                        entry.getKey().threadId(),
                         () -> Arrays.stream(entry.getValue())
                                 .map(frame -> "\n\tat " + frame)
                                 .collect(Collectors.joining())))
