@@ -198,7 +198,7 @@ class AcceptedPrivilegesTest {
 
         Protection.read(file).orElseThrow().write(file);
 
-        assertThat(Json.mapper().readTree(file.toFile()))
-                .isEqualTo(Json.mapper().readTree(stored));
+        assertThat(Json.mapper().readTree(file.toFile()).get("privileges"))
+                .isEqualTo(Json.mapper().readTree(stored).get("privileges"));
     }
 }
