@@ -11,7 +11,7 @@ via=$office run curl HOST stream PASSWORD "$(password grafana)"
 printed '"name":"revenue"'
 PGPASSWORD=$(password grafana) via=$office run psql HOST stream <<< "SELECT 'sum is ' || sum(revenue) FROM revenue"
 printed 'sum is 8.00'
-psql --quiet postgresql://127.0.0.1:5432/millrace -c 'GRANT SELECT ON orders TO reader'
+psql --quiet postgresql://127.0.0.1:5432/millrace -c 'GRANT SELECT, HISTORY ON orders TO reader'
 via=$office start kafka-console-consumer.sh HOST stream > consumer.log
 consumed() { # the consumer starts at the end of the topic
   http http://localhost:8080/api/topics/orders -d '{"id": 0, "status": "cancelled"}' > order.log
