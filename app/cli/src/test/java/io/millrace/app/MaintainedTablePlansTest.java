@@ -249,7 +249,7 @@ class MaintainedTablePlansTest {
                  | SELECT id, PROCTIME() AS arrived FROM sales WHERE ts < NOW() AND id > 0
             RAND | SELECT n, COUNT(*) AS ids FROM c WHERE RAND() < n - 1 GROUP BY n
             RAND | SELECT a.n, SUM(b.r) AS r FROM c a JOIN (SELECT id, RAND() AS r FROM c) b ON a.n = b.id GROUP BY a.n
-                 | SELECT n, COUNT(*) AS ids, NOW() AS seen FROM c WHERE t < NOW() GROUP BY n
+                 | SELECT n, COUNT(*) AS ids, CURRENT_ROW_TIMESTAMP() AS seen FROM c WHERE t < NOW() GROUP BY n
                  | SELECT id, SUM(CASE WHEN ts < NOW() THEN 1 END) AS late FROM sales GROUP BY id
             """)
     void aggregatesOfVolatileValuesAreRefusedOverRowsThatChange(String function, String query) {
@@ -274,14 +274,10 @@ class MaintainedTablePlansTest {
             DATE_PATTERN    | 'YYYY-MM'    | SELECT DATE_FORMAT(ts, 'YYYY-ww') AS w, DATE_FORMAT(COALESCE(ts, ts), 'YYYY-MM') AS m FROM sales
             HIDDEN_COLUMN   | `$max`       | SELECT id AS `$max`, ts FROM sales
             DATE_PATTERN    | 'MM-DD'      | SELECT DATE_FORMAT(ts, 'yyyy-DDD') AS d, DATE_FORMAT(ts, 'MM-DD') AS m FROM sales
-            CLOCK           | NOW() AS     | SELECT id, NOW() AS seen FROM sales WHERE ts > NOW() - INTERVAL '1' HOUR
-            CLOCK           | NOW()) =     | SELECT id FROM sales WHERE ts > NOW() - INTERVAL '1' DAY AND SECOND(NOW()) = amount
                             |              | SELECT id FROM sales WHERE ts > NOW() - INTERVAL '1' DAY AND HOUR(NOW()) = amount
-            CLOCK           | CURRENT_DATE | SELECT COUNT(*) AS n FROM TUMBLE(TABLE today, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end
-            CLOCK           | PROCTIME()   | SELECT id FROM sales WHERE ts > PROCTIME() - INTERVAL '1' HOUR
-            CLOCK           | NOW())       | SELECT * FROM sales MATCH_RECOGNIZE (ORDER BY ts MEASURES A.id AS a PATTERN (A) DEFINE A AS A.ts < NOW())
-            CLOCK           | NOW() AS a   | SELECT * FROM sales MATCH_RECOGNIZE (ORDER BY ts MEASURES NOW() AS a PATTERN (A) DEFINE A AS A.id > 1)
-                            |              | SELECT id, PROCTIME() AS arrived FROM sales
+            ARRIVAL_TIME    | PROCTIME()   | SELECT id FROM sales WHERE ts > PROCTIME() - INTERVAL '1' HOUR
+                            |              | SELECT id, PROCTIME() AS arrived, CURRENT_ROW_TIMESTAMP() AS seen FROM sales
+                            |              | SELECT n, seen FROM stamped
             UNBOUNDED_STATE | JOIN sales   | SELECT a.id FROM sales a JOIN sales b ON a.id = b.amount
             UNBOUNDED_STATE | DISTINCT id  | SELECT country, COUNT(DISTINCT id) AS n FROM sales GROUP BY country
             UNBOUNDED_STATE | DISTINCT cou | SELECT DISTINCT country FROM sales
@@ -293,11 +289,30 @@ class MaintainedTablePlansTest {
             """)
     void warningsAreAtTheirPlace(SqlWarning.Kind kind, String place, String query) {
         String line = "CREATE VIEW today AS SELECT * FROM sales WHERE ts >= CURRENT_DATE;"
+                + " CREATE TABLE stamped (n INT, seen AS LOCALTIMESTAMP) WITH ('connector' = 'datagen');"
                 + " CREATE TABLE few (n INT) WITH ('connector' = 'datagen', 'number-of-rows' = '3');"
                 + " CREATE MATERIALIZED VIEW t" + WITH + "AS " + query;
 
         assertThat(plan(line).warnings().stream().map(warning -> warning.kind() + " " + warning.position()))
                 .isEqualTo(kind == null ? List.of() : List.of(kind + " t.sql:2:" + (line.indexOf(place) + 1)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            NOW() AS     | SELECT id, NOW() AS seen FROM sales WHERE ts > NOW() - INTERVAL '1' HOUR
+            NOW()) =     | SELECT id FROM sales WHERE ts > NOW() - INTERVAL '1' DAY AND SECOND(NOW()) = amount
+            CURRENT_DATE | SELECT COUNT(*) AS n FROM TUMBLE(TABLE today, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end
+            NOW())       | SELECT * FROM sales MATCH_RECOGNIZE (ORDER BY ts MEASURES A.id AS a PATTERN (A) DEFINE A AS A.ts < NOW())
+            NOW() AS a   | SELECT * FROM sales MATCH_RECOGNIZE (ORDER BY ts MEASURES NOW() AS a PATTERN (A) DEFINE A AS A.id > 1)
+            NOW() AS s   | SELECT n, NOW() AS s FROM stamped
+            """)
+    void aClockThatWouldStandStillIsRefusedAtItsPlace(String place, String query) {
+        String line = "CREATE VIEW today AS SELECT * FROM sales WHERE ts >= CURRENT_DATE;"
+                + " CREATE TABLE stamped (n INT, seen AS LOCALTIMESTAMP) WITH ('connector' = 'datagen');"
+                + " CREATE MATERIALIZED VIEW t" + WITH + "AS " + query;
+
+        assertThatThrownBy(() -> plan(line))
+                .hasMessageStartingWith("t.sql:2:" + (line.indexOf(place) + 1) + ": Table 't' cannot keep this");
     }
 
     @Test

@@ -58,6 +58,11 @@ public final class ExpressionCompiler {
                 new FunctionRuntime(functionClasses, config));
     }
 
+    /** The session time zone. */
+    public ZoneId zone() {
+        return options.sessionTimeZone().toZoneId();
+    }
+
     /** Whether a number that does not fit its type is an error; see {@link OnOverflow}. */
     public boolean checksOverflow() {
         return options.checksOverflow();

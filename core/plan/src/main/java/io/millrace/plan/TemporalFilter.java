@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Passes a row for as long as two conditions on the clock hold, and retracts it afterwards. Flink has no such node. The conditions read the
  * clock from two columns that follow those of the input: as an instant, and as seconds since the epoch.
  *
- * @param begins once true for a row, it stays true; null if rows are valid from the start
- * @param lasts once false for a row, it stays false; null if rows never expire
+ * @param begins once true for a row, it stays true, apart from setbacks of the calendar; null if rows are valid from the start
+ * @param lasts likewise stays false; null if rows never expire
  */
 public record TemporalFilter(
         NodeHeader header,

@@ -71,7 +71,7 @@ public final class ClockColumnsOperator implements Spillable.WithTimers {
     public static OperatorFactory factory(ClockColumns node, ExpressionCompiler compiler) {
         List<LogicalType> types =
                 node.outputType().getChildren().subList(0, node.outputType().getFieldCount() - 2);
-        List<StepSearch.Step> steps = StepSearch.compile(node, types.size(), compiler);
+        StepSearch.Code steps = StepSearch.compile(node, compiler);
         return OperatorFactory.withState(
                         "the rows whose values will change as time passes",
                         () -> new ClockColumnsOperator(types, new StepSearch(steps)))

@@ -28,7 +28,7 @@ import org.apache.flink.table.types.logical.LogicalTypeRoot;
 /**
  * Finds for each row the millisecond at which a condition that is monotonic in the clock changes. It evaluates the compiled condition for
  * all rows at once at trial times, first in growing steps and then by bisection. So time zones, months and rounding mean exactly what they
- * mean in any other expression.
+ * mean in any other expression. {@link Setbacks} covers the times at which the calendar makes the condition go back.
  */
 final class ClockSearch implements AutoCloseable {
     static final long NEVER = Long.MAX_VALUE;
@@ -68,24 +68,27 @@ final class ClockSearch implements AutoCloseable {
         }
     }
 
+    record Code(Compiled<CompiledCalc> condition, Setbacks.Code setbacks) {}
+
     private final CompiledCalc condition;
+    private final Setbacks setbacks;
     private final boolean finalValue;
 
-    /**
-     * @param condition from {@link #compile}
-     * @param finalValue what the condition changes to
-     */
-    ClockSearch(Compiled<CompiledCalc> condition, boolean finalValue) {
-        this.condition = condition.newInstance();
+    /** @param finalValue what the condition changes to */
+    ClockSearch(Code code, boolean finalValue) {
+        this.condition = code.condition.newInstance();
+        this.setbacks = new Setbacks(code.setbacks);
         this.finalValue = finalValue;
     }
 
-    static Compiled<CompiledCalc> compile(TemporalFilter node, Expression condition, ExpressionCompiler compiler) {
+    static Code compile(TemporalFilter node, Expression condition, ExpressionCompiler compiler) {
         Expression isTrue = new Call(
                 new FunctionIdentifier.BuiltIn("IS TRUE", 1, "POSTFIX"),
                 List.of(widened(condition)),
                 new BooleanType(false));
-        return compiler.compileCalc(node.conditionInputType(), List.of(isTrue), null);
+        return new Code(
+                compiler.compileCalc(node.conditionInputType(), List.of(isTrue), null),
+                Setbacks.Code.of(List.of(isTrue), node.conditionInputType(), compiler));
     }
 
     /** {@code TIMESTAMPDIFF} is an {@code INT}, which holds only 68 years in seconds. Where it is just compared, it becomes a {@code BIGINT}. */
@@ -107,24 +110,35 @@ final class ClockSearch implements AutoCloseable {
                 : new Call(call.function(), operands, isInt ? wide : call.type());
     }
 
+    boolean hasSetbacks() {
+        return setbacks.arePossible();
+    }
+
     /**
-     * By row: the first time from {@code nowMillis} on at which the condition has its final value, or {@link #NEVER}. Where it fails, it is false.
+     * By row: the first time from its own on at which the condition has a value, or {@link #NEVER}. Where it fails, it is false.
      *
-     * @param failures gets the rows for which it fails now
+     * @param from by row; {@link #NEVER} leaves the row out
+     * @param failures gets the rows for which it fails at their own time
      */
-    long[] changeTimes(Batch batch, long nowMillis, Consumer<FailedRow> failures) {
-        long[] times = new long[batch.size()];
-        Arrays.fill(times, nowMillis);
-        boolean[] values = evaluate(batch, times, failures);
+    long[] firstTimes(boolean value, Batch batch, long[] from, Consumer<FailedRow> failures) {
+        long[] times = from.clone();
+        boolean[] values = evaluate(
+                batch,
+                Arrays.stream(from).map(time -> Math.min(time, HORIZON_MILLIS)).toArray(),
+                failures);
         int[] pending = IntStream.range(0, batch.size())
-                .filter(row -> values[row] != finalValue)
+                .filter(row -> from[row] != NEVER && values[row] != value)
                 .toArray();
         if (pending.length > 0) {
             Batch rows = pending.length == batch.size() ? batch : batch.gather(pending, pending.length);
-            long[] found = search(rows.size(), nowMillis, HORIZON_MILLIS, trial -> {
+            long[] starts = Arrays.stream(pending).mapToLong(row -> from[row]).toArray();
+            Function<long[], IntPredicate> changes = trial -> {
                 boolean[] reached = evaluate(rows, trial, failure -> {});
-                return row -> reached[row] == finalValue;
-            });
+                return row -> reached[row] == value;
+            };
+            long[] found = value == finalValue
+                    ? setbacks.firstChanges(rows, starts, filled(starts.length, HORIZON_MILLIS), changes)
+                    : setbacks.firstSetbacks(rows, starts, changes);
             for (int i = 0; i < pending.length; i++) {
                 times[pending[i]] = found[i];
             }
@@ -133,22 +147,23 @@ final class ClockSearch implements AutoCloseable {
     }
 
     /**
-     * By row: the first time up to a limit at which it has changed, or {@link #NEVER}. It has not changed at {@code low}, and has at {@code high}.
+     * By row: the first time after its own and up to its limit at which it has changed, or {@link #NEVER}. It has not changed at {@code low}, and has
+     * at {@code high}.
      *
      * @param changes for a time of each row, which rows have changed by then
      */
-    static long[] search(int size, long nowMillis, long limitMillis, Function<long[], IntPredicate> changes) {
-        long[] low = new long[size];
-        long[] high = new long[size];
+    static long[] search(long[] from, long[] limits, Function<long[], IntPredicate> changes) {
+        int size = from.length;
+        long[] low = from.clone();
+        long[] high = filled(size, NEVER);
         long[] trial = new long[size];
-        Arrays.fill(low, nowMillis);
-        Arrays.fill(high, NEVER);
         long step = FIRST_STEP_MILLIS;
-        boolean isOpen = nowMillis < limitMillis;
+        boolean isOpen = IntStream.range(0, size).anyMatch(row -> from[row] < limits[row]);
         while (isOpen) {
-            long ahead = Math.min(limitMillis, nowMillis + step);
             for (int row = 0; row < size; row++) {
-                trial[row] = high[row] == NEVER ? ahead : low[row] + (high[row] - low[row]) / 2;
+                trial[row] = high[row] == NEVER
+                        ? Math.max(low[row], Math.min(limits[row], from[row] + step))
+                        : low[row] + (high[row] - low[row]) / 2;
             }
             IntPredicate hasChanged = changes.apply(trial);
             isOpen = false;
@@ -158,11 +173,17 @@ final class ClockSearch implements AutoCloseable {
                 } else {
                     low[row] = trial[row];
                 }
-                isOpen |= high[row] == NEVER ? ahead < limitMillis : high[row] - low[row] > 1;
+                isOpen |= high[row] == NEVER ? low[row] < limits[row] : high[row] - low[row] > 1;
             }
             step = Math.min(HORIZON_MILLIS, step * STEP_FACTOR);
         }
         return high;
+    }
+
+    static long[] filled(int size, long value) {
+        long[] values = new long[size];
+        Arrays.fill(values, value);
+        return values;
     }
 
     /** The rows with a time for each, in the two columns that expressions read. */
@@ -194,5 +215,6 @@ final class ClockSearch implements AutoCloseable {
     @Override
     public void close() {
         condition.close();
+        setbacks.close();
     }
 }

@@ -1,100 +1,88 @@
 package io.millrace.operators.temporal;
 
+import static io.millrace.operators.temporal.ClockSearch.HORIZON_MILLIS;
+import static io.millrace.operators.temporal.ClockSearch.filled;
+
 import io.millrace.data.Batch;
-import io.millrace.data.BatchRow;
-import io.millrace.expression.Compiled;
-import io.millrace.expression.CompiledCalc;
-import io.millrace.expression.EvaluationContext;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.plan.ClockColumns;
-import io.millrace.plan.expression.InputColumns;
+import io.millrace.plan.expression.Expression;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
-import org.apache.flink.table.data.RowData;
-import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
 
 /** Finds for each row the next millisecond at which one of the steps of a {@link ClockColumns} node changes. A failure counts as a value. */
 final class StepSearch implements AutoCloseable {
-    private static final Object FAILED = new Object();
-    private static final EvaluationContext IGNORING_FAILURES = new ClockSearch.Evaluation(failure -> {});
-
     /** Those that read only the clock are searched once for all rows. */
-    private final List<Instance> shared;
+    private final Steps shared;
 
-    private final List<Instance> ofRows;
+    private final Steps ofRows;
 
     /** When the shared steps change next, unless that time has come. */
     private long sharedChangeMillis = Long.MIN_VALUE;
 
-    record Step(Compiled<CompiledCalc> code, LogicalType type, boolean readsRow) {}
+    record Code(Group shared, Group ofRows) {}
 
-    private record Instance(CompiledCalc code, RowData.FieldGetter getter) {
-        @Nullable
-        Object[] values(Batch rows) {
-            @Nullable Object[] values = new Object[rows.size()];
-            Arrays.fill(values, FAILED);
-            Batch result = code.apply(rows, IGNORING_FAILURES);
-            if (result != null) {
-                BatchRow view = new BatchRow(result);
-                for (int row = 0; row < result.size(); row++) {
-                    values[result.size() == rows.size() ? row : code.inputRow(row)] =
-                            getter.getFieldOrNull(view.at(row));
-                }
-            }
+    record Group(List<TimedValue.Code> steps, Setbacks.Code setbacks) {}
+
+    private record Steps(List<TimedValue> steps, Setbacks setbacks) {
+        Steps(Group code) {
+            this(code.steps.stream().map(TimedValue::new).toList(), new Setbacks(code.setbacks));
+        }
+
+        long[] search(Batch rows, long nowMillis, long limitMillis) {
+            long[] now = filled(rows.size(), nowMillis);
+            List<@Nullable Object[]> present = values(rows, now);
+            return setbacks.firstChanges(rows, now, steps.isEmpty() ? now : filled(rows.size(), limitMillis), trial -> {
+                List<@Nullable Object[]> later = values(rows, trial);
+                return row -> differ(present, later, row);
+            });
+        }
+
+        private List<@Nullable Object[]> values(Batch rows, long[] clockMillis) {
+            Batch timed = ClockSearch.withClock(rows, clockMillis);
+            List<@Nullable Object[]> values = new ArrayList<>();
+            steps.forEach(step -> values.add(step.of(timed)));
             return values;
+        }
+
+        void close() {
+            steps.forEach(TimedValue::close);
+            setbacks.close();
         }
     }
 
-    StepSearch(List<Step> steps) {
-        this.shared = instances(steps, false);
-        this.ofRows = instances(steps, true);
+    StepSearch(Code code) {
+        this.shared = new Steps(code.shared);
+        this.ofRows = new Steps(code.ofRows);
     }
 
-    private static List<Instance> instances(List<Step> steps, boolean readsRow) {
-        return steps.stream()
-                .filter(step -> step.readsRow == readsRow)
-                .map(step -> new Instance(step.code.newInstance(), RowData.createFieldGetter(step.type.copy(true), 0)))
-                .toList();
+    static Code compile(ClockColumns node, ExpressionCompiler compiler) {
+        return new Code(group(node, false, compiler), group(node, true, compiler));
     }
 
-    /** @param width the number of columns before those of the clock */
-    static List<Step> compile(ClockColumns node, int width, ExpressionCompiler compiler) {
-        return node.steps().stream()
+    private static Group group(ClockColumns node, boolean readsRow, ExpressionCompiler compiler) {
+        List<Expression> steps = node.steps().stream()
+                .filter(step -> TimedValue.readsRow(step, node.outputType()) == readsRow)
                 .map(ClockSearch::widened)
-                .map(step -> {
-                    BitSet read = new BitSet();
-                    InputColumns.add(step, read);
-                    return new Step(
-                            compiler.compileCalc(node.outputType(), List.of(step), null),
-                            step.type(),
-                            !read.get(0, width).isEmpty());
-                })
                 .toList();
+        return new Group(
+                steps.stream()
+                        .map(step -> TimedValue.Code.of(step, node.outputType(), compiler))
+                        .toList(),
+                Setbacks.Code.of(steps, node.outputType(), compiler));
     }
 
     /** By row: a time after {@code nowMillis}, or {@link ClockSearch#NEVER}. The time never goes back from one call to the next. */
     long[] nextChanges(Batch rows, long nowMillis) {
         if (sharedChangeMillis <= nowMillis) {
-            sharedChangeMillis =
-                    search(shared, rows.gather(new int[] {0}, 1), nowMillis, ClockSearch.HORIZON_MILLIS)[0];
+            sharedChangeMillis = shared.search(rows.gather(new int[] {0}, 1), nowMillis, HORIZON_MILLIS)[0];
         }
-        long[] times = search(ofRows, rows, nowMillis, Math.min(sharedChangeMillis - 1, ClockSearch.HORIZON_MILLIS));
+        long[] times = ofRows.search(rows, nowMillis, Math.min(sharedChangeMillis - 1, HORIZON_MILLIS));
         Arrays.setAll(times, row -> Math.min(times[row], sharedChangeMillis));
         return times;
-    }
-
-    private static long[] search(List<Instance> steps, Batch rows, long nowMillis, long limitMillis) {
-        long[] now = new long[rows.size()];
-        Arrays.fill(now, nowMillis);
-        List<@Nullable Object[]> present = values(steps, rows, now);
-        return ClockSearch.search(rows.size(), nowMillis, steps.isEmpty() ? nowMillis : limitMillis, trial -> {
-            List<@Nullable Object[]> later = values(steps, rows, trial);
-            return row -> differ(present, later, row);
-        });
     }
 
     private static boolean differ(List<@Nullable Object[]> some, List<@Nullable Object[]> others, int row) {
@@ -106,16 +94,9 @@ final class StepSearch implements AutoCloseable {
         return false;
     }
 
-    private static List<@Nullable Object[]> values(List<Instance> steps, Batch rows, long[] clockMillis) {
-        Batch timed = ClockSearch.withClock(rows, clockMillis);
-        List<@Nullable Object[]> values = new ArrayList<>();
-        steps.forEach(step -> values.add(step.values(timed)));
-        return values;
-    }
-
     @Override
     public void close() {
-        shared.forEach(step -> step.code.close());
-        ofRows.forEach(step -> step.code.close());
+        shared.close();
+        ofRows.close();
     }
 }

@@ -7,8 +7,6 @@ import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.Output;
 import io.millrace.dataflow.Spillable;
-import io.millrace.expression.Compiled;
-import io.millrace.expression.CompiledCalc;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.Snapshots;
@@ -23,8 +21,11 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * {@link TemporalFilter}: passes each row from the time when it becomes valid until it expires, by the clock of the epoch.
  *
  * <p>The state has only rows that will still enter or leave the result. A retraction of any other row therefore passes exactly if that row
- * stays in the result for ever. This does not depend on the present time, so it holds when local time is set back, too. For the same reason the
- * state does not hold the whole result.
+ * stays in the result for ever. For the same reason the state does not hold the whole result. A row that the calendar will bring back, as when local
+ * time is set back, stays in the state with its next period.
  */
 public final class TemporalFilterOperator implements Spillable.WithTimers {
     private static final int VERSION = 1;
@@ -46,8 +47,7 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
 
     private static final int MIN_TIMERS_TO_COMPACT = 1024;
 
-    private final @Nullable ClockSearch begins;
-    private final @Nullable ClockSearch lasts;
+    private final Validity validity;
     private final int[] allColumns;
     private final WholeRowHashes hashes;
     private final KeyTable rows;
@@ -67,24 +67,18 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
     private final byte[] dueKinds = new byte[Limits.BATCH_ROWS];
     private int dueCount;
 
-    private TemporalFilterOperator(RowType type, @Nullable ClockSearch begins, @Nullable ClockSearch lasts) {
-        this.begins = begins;
-        this.lasts = lasts;
+    private TemporalFilterOperator(RowType type, Validity validity) {
+        this.validity = validity;
         this.allColumns = IntStream.range(0, type.getFieldCount()).toArray();
         this.hashes = new WholeRowHashes(allColumns, type.getChildren());
         this.rows = new KeyTable(type.getChildren());
     }
 
     public static OperatorFactory factory(TemporalFilter node, ExpressionCompiler compiler) {
-        Compiled<CompiledCalc> begins =
-                node.begins() == null ? null : ClockSearch.compile(node, node.begins(), compiler);
-        Compiled<CompiledCalc> lasts = node.lasts() == null ? null : ClockSearch.compile(node, node.lasts(), compiler);
+        Supplier<Validity> validity = Validity.compile(node, compiler);
         return OperatorFactory.withState(
                         "the rows that will enter or leave the result as time passes",
-                        () -> new TemporalFilterOperator(
-                                node.outputType(),
-                                begins == null ? null : new ClockSearch(begins, true),
-                                lasts == null ? null : new ClockSearch(lasts, false)))
+                        () -> new TemporalFilterOperator(node.outputType(), validity.get()))
                 .spilling()
                 .acceptingResults(true);
     }
@@ -105,8 +99,9 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
                 Objects.requireNonNull(context, "the operator was not opened").reject(row);
             }
         };
-        long[] enters = begins == null ? filled(size, nowMillis) : begins.changeTimes(batch, nowMillis, rejectOnce);
-        long[] leaves = lasts == null ? filled(size, NEVER) : lasts.changeTimes(batch, nowMillis, rejectOnce);
+        Validity.Periods periods = validity.next(batch, nowMillis, rejectOnce);
+        long[] enters = periods.enters();
+        long[] leaves = periods.leaves();
         int[] slots = slotsOf(batch, enters, leaves);
         boolean[] passes = new boolean[size];
         for (int row = 0; row < size; row++) {
@@ -131,9 +126,7 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
     private int[] slotsOf(Batch batch, long[] enters, long[] leaves) {
         int size = batch.size();
         int[] changing = IntStream.range(0, size)
-                .filter(row -> Batch.isAddition(batch.rowKind(row))
-                        && enters[row] < leaves[row]
-                        && (enters[row] > nowMillis || leaves[row] != NEVER))
+                .filter(row -> Batch.isAddition(batch.rowKind(row)) && willChange(enters[row], leaves[row]))
                 .toArray();
         int[] stored = new int[changing.length];
         if (changing.length > 0) {
@@ -153,12 +146,20 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
             int slot = stored[i];
             slots[row] = slot;
             if (leaveMillis[slot] == FREE) {
-                enterMillis[slot] = enters[row] > nowMillis ? enters[row] : ENTERED;
-                leaveMillis[slot] = leaves[row];
-                schedule(slot);
+                await(slot, enters[row], leaves[row]);
             }
         }
         return slots;
+    }
+
+    private boolean willChange(long enters, long leaves) {
+        return enters < leaves && (enters > nowMillis || leaves != NEVER);
+    }
+
+    private void await(int slot, long enters, long leaves) {
+        enterMillis[slot] = enters > nowMillis ? enters : ENTERED;
+        leaveMillis[slot] = leaves;
+        schedule(slot);
     }
 
     /** Half of an update becomes an insert or a delete, since a reader may wait for the other half. */
@@ -200,20 +201,38 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
     private void advanceClock(Output output) {
         nowMillis = firesUntil(Long.MIN_VALUE);
         while (!timers.isEmpty() && timers.firstTime() <= nowMillis) {
+            int[] due = takeDue();
+            if (due.length > 0) {
+                fire(due, output);
+            }
+        }
+    }
+
+    /** At most a batch. */
+    private int[] takeDue() {
+        Set<Integer> due = new LinkedHashSet<>(); // a slot that was used again can have two equal timers
+        while (due.size() < Limits.BATCH_ROWS && !timers.isEmpty() && timers.firstTime() <= nowMillis) {
             long time = timers.firstTime();
             int slot = timers.removeFirst(rows);
             if (copies[slot] > 0 && dueMillis(slot) == time) {
-                fire(slot, output);
+                due.add(slot);
             }
         }
-        flushDue(output);
+        return due.stream().mapToInt(Integer::intValue).toArray();
     }
 
-    private void fire(int slot, Output output) {
-        boolean hasEntered = enterMillis[slot] == ENTERED;
-        boolean isValid = leaveMillis[slot] > nowMillis;
-        if (hasEntered || isValid) {
-            for (long copy = 0; copy < copies[slot]; copy++) {
+    private void fire(int[] slots, Output output) {
+        Validity.Periods next = validity.canRecur()
+                ? validity.next(Batch.of(slots.length, rows.gatherKeys(slots, slots.length)), nowMillis, failure -> {})
+                : new Validity.Periods(
+                        ClockSearch.filled(slots.length, nowMillis),
+                        Arrays.stream(slots)
+                                .mapToLong(slot -> leaveMillis[slot])
+                                .toArray());
+        for (int i = 0; i < slots.length; i++) {
+            int slot = slots[i];
+            boolean isValid = next.enters()[i] <= nowMillis && nowMillis < next.leaves()[i];
+            for (long copy = 0; isValid != (enterMillis[slot] == ENTERED) && copy < copies[slot]; copy++) {
                 if (dueCount == dueSlots.length) {
                     flushDue(output);
                 }
@@ -221,29 +240,23 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
                 dueKinds[dueCount++] = isValid ? Batch.INSERT : Batch.DELETE;
             }
         }
-        enterMillis[slot] = ENTERED;
-        if (isValid && leaveMillis[slot] != NEVER) {
-            schedule(slot);
-        } else {
-            copies[slot] = 0;
-            if (!hasEntered && !isValid) {
-                remove(slot);
+        flushDue(output);
+        for (int i = 0; i < slots.length; i++) {
+            if (willChange(next.enters()[i], next.leaves()[i])) {
+                await(slots[i], next.enters()[i], next.leaves()[i]);
+            } else {
+                copies[slots[i]] = 0;
+                enterMillis[slots[i]] = ENTERED;
+                remove(slots[i]);
             }
         }
     }
 
-    /** Emits the rows that timers have changed, and then frees those that are final. */
     private void flushDue(Output output) {
-        if (dueCount == 0) {
-            return;
+        if (dueCount > 0) {
+            output.emit(new Batch(rows.gatherKeys(dueSlots, dueCount), Arrays.copyOf(dueKinds, dueCount), dueCount));
+            dueCount = 0;
         }
-        output.emit(new Batch(rows.gatherKeys(dueSlots, dueCount), Arrays.copyOf(dueKinds, dueCount), dueCount));
-        for (int i = 0; i < dueCount; i++) {
-            if (copies[dueSlots[i]] == 0 && leaveMillis[dueSlots[i]] != FREE) {
-                remove(dueSlots[i]);
-            }
-        }
-        dueCount = 0;
     }
 
     private long dueMillis(int slot) {
@@ -272,12 +285,6 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
         copies = SlotArrays.grow(copies, rows.slotLimit(), 0);
         enterMillis = SlotArrays.grow(enterMillis, rows.slotLimit(), ENTERED);
         leaveMillis = SlotArrays.grow(leaveMillis, rows.slotLimit(), FREE);
-    }
-
-    private static long[] filled(int size, long value) {
-        long[] values = new long[size];
-        Arrays.fill(values, value);
-        return values;
     }
 
     @Override
@@ -386,11 +393,6 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
 
     @Override
     public void close() {
-        if (begins != null) {
-            begins.close();
-        }
-        if (lasts != null) {
-            lasts.close();
-        }
+        validity.close();
     }
 }

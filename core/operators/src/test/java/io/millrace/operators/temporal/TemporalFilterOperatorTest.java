@@ -122,7 +122,7 @@ class TemporalFilterOperatorTest {
 
     /** At 01:00 UTC, local time goes back from 03:00 to 02:00. */
     @Test
-    void aRowThatHasExpiredIsNotRetractedAgainWhenLocalTimeGoesBack() {
+    void aRowThatHasExpiredReturnsWhenLocalTimeGoesBack() {
         RowType type = TestRows.rowType("until TIMESTAMP(3)");
         Expression localTime = new Call(
                 new FunctionIdentifier.BuiltIn("CAST", 1, "SPECIAL"),
@@ -136,7 +136,12 @@ class TemporalFilterOperatorTest {
                 .rows(insert(until))
                 .processingTime(Instant.parse("2024-10-27T00:30:00Z").toEpochMilli())
                 .emits(insert(until), delete(until))
-                .processingTime(Instant.parse("2024-10-27T01:10:00Z").toEpochMilli())
+                .processingTime(Instant.parse("2024-10-27T00:59:59.999Z").toEpochMilli())
+                .emits()
+                .processingTime(Instant.parse("2024-10-27T01:00:00Z").toEpochMilli())
+                .emits(insert(until))
+                .processingTime(Instant.parse("2024-10-27T01:30:00Z").toEpochMilli())
+                .emits(delete(until))
                 .rows(delete(until))
                 .emits()
                 .verify();

@@ -18,14 +18,15 @@ import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition split by how its conjuncts behave as the clock advances.
+ * A condition split by how its conjuncts behave as the clock advances. The calendar can set a value back for a short time, as at the end of daylight
+ * saving time. That does not count here, because the operators look for such setbacks themselves.
  *
  * @param others conjuncts that do not read the clock, or are not monotonic in it
  * @param rising conjuncts that stay true once they are true
  * @param falling conjuncts that stay false once they are false
  */
 public record ClockConditions(List<Expression> others, List<Expression> rising, List<Expression> falling) {
-    /** The functions whose value never decreases. */
+    /** The functions whose value rises. */
     private static final Set<String> CLOCKS = Set.of(
             "NOW", "CURRENT_TIMESTAMP", "CURRENT_ROW_TIMESTAMP", "LOCALTIMESTAMP", "CURRENT_DATE", "UNIX_TIMESTAMP");
 
@@ -195,7 +196,7 @@ public record ClockConditions(List<Expression> others, List<Expression> rising, 
         String kernel = kernelName(interval);
         if (kernel.equals("elapsed") && (field.equals("day") || field.equals("epoch"))) {
             return trend(((Call) interval).operands().get(0));
-        } else if (kernel.equals("age") && field.equals("year")) {
+        } else if (kernel.equals("age") && (field.equals("year") || field.equals("epoch"))) {
             List<Expression> times = ((Call) interval).operands();
             return trend(times.get(0)).and(trend(times.get(1)).reversed());
         }

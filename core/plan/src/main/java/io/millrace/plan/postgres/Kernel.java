@@ -96,7 +96,7 @@ public record Kernel(Method method, LogicalType resultType) {
         return method.getName().equals("floatSortKey");
     }
 
-    /** How the result moves when an argument rises: 1 if it never falls, -1 if it never rises, and 0 if that is not known. */
+    /** How the result moves when an argument rises: 1 if it never falls, -1 if it never rises, and 0 if that is not known. See also {@link CalendarPieces}. */
     public int direction(int argument) {
         return switch (method.getName()) {
             case "timestampValue",

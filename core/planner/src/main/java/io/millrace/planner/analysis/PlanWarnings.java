@@ -1,16 +1,9 @@
 package io.millrace.planner.analysis;
 
-import io.millrace.plan.AsyncCalc;
-import io.millrace.plan.Calc;
-import io.millrace.plan.ChangelogNormalize;
-import io.millrace.plan.Correlate;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.GlobalGroupAggregate;
 import io.millrace.plan.GroupAggregate;
-import io.millrace.plan.IntervalJoin;
 import io.millrace.plan.Join;
-import io.millrace.plan.LookupJoin;
-import io.millrace.plan.Match;
 import io.millrace.plan.MultiJoin;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
@@ -19,23 +12,16 @@ import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.TemporalJoin;
-import io.millrace.plan.WindowJoin;
 import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.changelog.Recursions;
-import io.millrace.plan.expression.Call;
-import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.spec.AggregateCall;
-import io.millrace.plan.spec.JoinSpec;
 import io.millrace.planner.text.QueryText;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlWarning;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -43,9 +29,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.types.RowKind;
-import org.jspecify.annotations.Nullable;
 
-/** The warnings that follow from a plan as the engine runs it: clock values that go stale, events that count twice, and state that grows without bound. */
+/** The warnings that follow from a plan as the engine runs it: conditions on the time of arrival, events that count twice, and state that grows without bound. */
 public final class PlanWarnings {
     private static final String TTL = "set 'table.exec.state.ttl' if old rows may be forgotten.";
 
@@ -60,7 +45,10 @@ public final class PlanWarnings {
         this.analysis = analysis;
     }
 
-    /** @param table {@code catalog.database.name} of the table that the text writes */
+    /**
+     * @param table {@code catalog.database.name} of the table that the text writes
+     * @throws io.millrace.planner.text.SqlError for {@link FrozenClocks}
+     */
     public List<SqlWarning> of(String table, boolean isMaintained, QueryText text) {
         List<SqlWarning> warnings = new ArrayList<>();
         for (PlanNode root : plan.roots()) {
@@ -71,7 +59,8 @@ public final class PlanWarnings {
             }
             for (PlanNode node : plan.upstream(root)) {
                 if (isMaintained) {
-                    addClockUses(node, written.getObjectName(), text, warnings);
+                    FrozenClocks.refuse(plan, node, written.getObjectName(), text);
+                    arrivalConditions(node, written.getObjectName(), text).forEach(warnings::add);
                 }
                 RepeatedEvents.warning(plan, node, settings, text).ifPresent(warnings::add);
                 unboundedState(node, text).ifPresent(warnings::add);
@@ -80,106 +69,21 @@ public final class PlanWarnings {
         return warnings;
     }
 
-    /** How many expressions of a plan read the clock only when a row arrives. */
-    public static long frozenClocks(Plan plan) {
-        return plan.nodes().stream()
-                .flatMap(node -> Stream.concat(conditions(node), values(node).stream()))
-                .filter(ClockConditions::readsClock)
-                .count();
-    }
-
-    private void addClockUses(PlanNode node, String table, QueryText text, List<SqlWarning> warnings) {
-        List<Expression> conditions = conditions(node)
-                .flatMap(condition -> ClockConditions.conjuncts(condition).stream())
-                .toList();
-        for (Expression expression :
-                Stream.concat(conditions.stream(), values(node).stream()).toList()) {
-            Optional<Call> clock = ClockConditions.calls(expression)
-                    .filter(call -> ClockConditions.isClock(call)
-                            || (conditions.contains(expression) && isProcessingTime(call)))
-                    .findFirst();
-            if (clock.isEmpty()) {
-                continue;
-            }
-            List<String> names = new ArrayList<>(names(node, expression));
-            int position = values(node).indexOf(expression);
-            if (position >= 0 && node instanceof Calc) {
-                names.add(node.outputType().getFieldNames().get(position));
-            }
-            String function = isProcessingTime(clock.get())
-                    ? "PROCTIME"
-                    : clock.get().function().displayName();
-            warnings.add(new SqlWarning(
-                    SqlWarning.Kind.CLOCK,
-                    text.find(Set.of(function), names),
-                    function + " is evaluated once for each row here, so table '" + table
-                            + "' does not follow it as time passes",
-                    conditions.contains(expression)
-                            ? "A comparison such as ts > NOW() - INTERVAL '1' HOUR is maintained, but not before a"
-                                    + " window, or a lookup, interval or temporal join: filter in a table that reads this one."
-                            : "Compute the value in the query that reads the table, or in a plain view.",
-                    table));
-        }
-    }
-
     /** As a value it is meant to be the time of arrival; in a condition it looks like a temporal filter, and is none. */
-    private static boolean isProcessingTime(Call call) {
-        return call.calls("PROCTIME") || call.calls("PROCTIME_MATERIALIZE");
-    }
-
-    private static Stream<Expression> conditions(PlanNode node) {
-        if (node instanceof Calc calc) {
-            return Stream.ofNullable(calc.condition());
-        } else if (node instanceof Match match) {
-            return match.definitions().values().stream();
-        } else if (node instanceof ChangelogNormalize normalize) {
-            return Stream.ofNullable(normalize.filterCondition());
-        } else if (node instanceof Correlate correlate) {
-            return Stream.ofNullable(correlate.condition());
-        } else if (node instanceof LookupJoin join) {
-            return Stream.of(join.preFilterCondition(), join.joinCondition(), join.filter())
-                    .filter(Objects::nonNull);
-        } else if (node instanceof MultiJoin join) {
-            return Stream.concat(join.joinConditions().stream(), Stream.ofNullable(join.condition()))
-                    .filter(Objects::nonNull);
-        }
-        return Optional.ofNullable(joinOf(node)).map(join -> join.nonEquiCondition()).stream();
-    }
-
-    private static @Nullable JoinSpec joinOf(PlanNode node) {
-        if (node instanceof Join join) {
-            return join.join();
-        } else if (node instanceof IntervalJoin join) {
-            return join.join();
-        } else if (node instanceof WindowJoin join) {
-            return join.join();
-        }
-        return node instanceof TemporalJoin join ? join.join() : null;
-    }
-
-    private static List<Expression> values(PlanNode node) {
-        if (node instanceof Calc calc) {
-            return calc.projection();
-        } else if (node instanceof AsyncCalc calc) {
-            return calc.projection();
-        } else if (node instanceof Match match) {
-            return List.copyOf(match.measures().values());
-        }
-        return node instanceof Correlate correlate ? List.of(correlate.functionCall()) : List.of();
-    }
-
-    private List<String> names(PlanNode node, Expression expression) {
-        BitSet columns = new BitSet();
-        InputColumns.add(expression, columns);
-        return Stream.concat(
-                        inputNames(node, columns.stream().boxed().toList()).stream(),
-                        ClockConditions.calls(expression)
-                                .map(call -> call.function().displayName()))
-                .toList();
+    private Stream<SqlWarning> arrivalConditions(PlanNode node, String table, QueryText text) {
+        return FrozenClocks.conditions(node)
+                .flatMap(condition -> ClockConditions.conjuncts(condition).stream())
+                .filter(condition -> ClockConditions.calls(condition)
+                        .anyMatch(call -> call.calls("PROCTIME") || call.calls("PROCTIME_MATERIALIZE")))
+                .map(condition -> new SqlWarning(
+                        SqlWarning.Kind.ARRIVAL_TIME,
+                        text.find(Set.of("PROCTIME"), FrozenClocks.names(plan, node, condition)),
+                        "PROCTIME is the time at which a row arrives, so table '" + table + "' judges each row once",
+                        "For rows to enter and leave as time passes, compare with now()."));
     }
 
     /** @param columns counted through all inputs */
-    private List<String> inputNames(PlanNode node, List<Integer> columns) {
+    static List<String> inputNames(Plan plan, PlanNode node, List<Integer> columns) {
         List<String> names = node.inputs().stream()
                 .flatMap(input -> plan.node(input.sourceId()).outputType().getFieldNames().stream())
                 .toList();
@@ -191,8 +95,9 @@ public final class PlanWarnings {
 
     private Optional<SqlWarning> unboundedState(PlanNode node, QueryText text) {
         if (node instanceof Join || node instanceof MultiJoin) {
-            List<String> keys =
-                    node instanceof Join join ? inputNames(node, join.join().leftKeys()) : List.of();
+            List<String> keys = node instanceof Join join
+                    ? inputNames(plan, node, join.join().leftKeys())
+                    : List.of();
             return unbounded(
                     node,
                     () -> text.find(Set.of("JOIN", "EXISTS", "IN", "INTERSECT", "EXCEPT"), keys),
@@ -207,7 +112,7 @@ public final class PlanWarnings {
         if (!partition.isEmpty()) {
             return unbounded(
                     node,
-                    () -> text.find(Set.of("ROW_NUMBER"), inputNames(node, partition)),
+                    () -> text.find(Set.of("ROW_NUMBER"), inputNames(plan, node, partition)),
                     "This deduplication keeps every key of",
                     "Deduplicate within a window, or " + TTL);
         }
@@ -216,7 +121,7 @@ public final class PlanWarnings {
                 ? Optional.empty()
                 : unbounded(
                         node,
-                        () -> text.find(Set.of("DISTINCT", "UNION"), inputNames(node, distinct)),
+                        () -> text.find(Set.of("DISTINCT", "UNION"), inputNames(plan, node, distinct)),
                         "DISTINCT keeps every distinct value of",
                         "Aggregate within a window, or " + TTL);
     }

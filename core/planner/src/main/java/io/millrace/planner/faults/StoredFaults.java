@@ -40,7 +40,7 @@ import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.WindowSpec;
 import io.millrace.plan.spec.WindowingStrategy;
-import io.millrace.planner.analysis.PlanWarnings;
+import io.millrace.planner.analysis.FrozenClocks;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -99,9 +99,8 @@ public final class StoredFaults {
                                         && it.windowing().window() instanceof WindowSpec.Session);
             case BACKTRACKING -> all(plan, Match.class).anyMatch(PatternFaults::canBacktrack);
             case FROZEN_CLOCK ->
-                PlanWarnings.frozenClocks(plan) > 0
-                        && (all(fresh, ClockColumns.class).findAny().isPresent()
-                                || PlanWarnings.frozenClocks(fresh) == 0);
+                FrozenClocks.count(plan) > 0
+                        && (all(fresh, ClockColumns.class).findAny().isPresent() || FrozenClocks.count(fresh) == 0);
             case PREVIOUS_ROW -> stepsBack(plan) < stepsBack(fresh);
         };
     }

@@ -74,7 +74,11 @@ public final class QueryText {
 
     /** An error at the first of some words. */
     public SqlError error(Set<String> words, String reason, String hint, Throwable failure) {
-        SqlPosition place = find(words, List.of());
+        return error(find(words, List.of()), reason, hint, failure);
+    }
+
+    /** @param place from {@link #find} */
+    public SqlError error(SqlPosition place, String reason, String hint, Throwable failure) {
         SqlStatement statement = statements.stream()
                 .filter(each -> each.file().name().equals(place.file()))
                 .findFirst()

@@ -23,8 +23,10 @@ public record SqlWarning(
 
     /** What a warning is about. */
     public enum Kind {
-        /** A maintained table uses the clock in a way that is evaluated once for each row, and not again as time passes. */
+        /** Only in stored plans of earlier releases: a maintained table reads the clock once for each row, and not again as time passes. */
         CLOCK,
+        /** A condition on {@code PROCTIME()}, which looks like a temporal filter. */
+        ARRIVAL_TIME,
         /** {@code AVG} or a variance over integers, which truncates. */
         INTEGER_AVERAGE,
         /** {@code DECIMAL} alone, which has no fraction. */

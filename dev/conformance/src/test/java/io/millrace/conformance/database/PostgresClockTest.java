@@ -1,10 +1,10 @@
 package io.millrace.conformance.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.planner.SqlSession;
-import io.millrace.planner.text.SqlWarning;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * While rows change and the clock advances, a view becomes what PostgreSQL answers at the clock's last reading: for the queries of
- * {@code postgres/clock.sql}, and for random ones. {@code -Doracle.from} and {@code -Doracle.seeds} choose the latter.
+ * {@code postgres/clock.sql}, for random ones, and for those of {@code postgres/calendar.sql} around random {@link CalendarEdge}s. {@code -Doracle.from}
+ * and {@code -Doracle.seeds} choose the random ones.
  */
 @Tag("programs")
 @Tag("slow")
@@ -41,6 +42,9 @@ class PostgresClockTest {
 
     private final SqlSession session = PostgresView.session(PostgresTables.WITH_TYPED, ZONE);
     private final List<String> differences = new ArrayList<>();
+
+    /** The clock runs from the start to each of the ends. */
+    private record Scene(SqlSession session, String zone, List<TableData> data, Instant start, List<Instant> ends) {}
 
     @BeforeAll
     static void start() throws Exception {
@@ -70,6 +74,21 @@ class PostgresClockTest {
                 from);
     }
 
+    @Test
+    void viewsFollowAClockThatTheCalendarSetsBack() throws Exception {
+        long from = Long.getLong("oracle.from", 0);
+        for (long seed = from; seed < from + Math.max(3, Integer.getInteger("oracle.seeds", 10) / 3); seed++) {
+            CalendarEdge edge = CalendarEdge.draw(seed);
+            Scene scene = new Scene(
+                    PostgresView.session(edge.tables(), edge.zone()),
+                    edge.zone(),
+                    edge.data(),
+                    edge.start(),
+                    edge.ends());
+            compare(scene, PostgresTables.lines("calendar.sql"), seed);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -79,32 +98,47 @@ class PostgresClockTest {
                 "to_char(now(), 'HH24:MI:SS')",
                 "coalesce(timestamp, localtimestamp)"
             })
-    void aValueThatChangesContinuouslyIsReported(String value) {
-        PostgresView view =
-                new PostgresView(session, "SELECT id, " + value + " AS v FROM t", PostgresTables.WITH_TYPED);
+    void aValueThatChangesContinuouslyIsRefused(String value) {
+        assertThatThrownBy(() ->
+                        new PostgresView(session, "SELECT id, " + value + " AS v FROM t", PostgresTables.WITH_TYPED))
+                .hasMessageContaining("cannot keep this value up to date");
+    }
 
-        assertThat(view.script.warnings()).anyMatch(warning -> warning.kind() == SqlWarning.Kind.CLOCK);
+    @Test
+    void theTimeOfArrivalCanBeAskedFor() {
+        PostgresView view = new PostgresView(
+                session,
+                "SELECT id, proctime() AS seen, proctime() - timestamp AS lag FROM e",
+                PostgresTables.WITH_TYPED);
+
+        assertThat(view.script.warnings()).isEmpty();
     }
 
     private void compare(List<String> queries, long seed) throws Exception {
-        List<TableData> data = PostgresTables.dataWithTyped(seed);
+        compare(new Scene(session, ZONE, PostgresTables.dataWithTyped(seed), START, ENDS), queries, seed);
+    }
+
+    private void compare(Scene scene, List<String> queries, long seed) throws Exception {
+        List<TableData> data = scene.data;
         postgres.load(data);
         List<JsonNode> answers = new ArrayList<>();
-        for (Instant end : ENDS) {
+        for (Instant end : scene.ends) {
             answers.add(postgres.answers(
-                    queries.stream().map(query -> at(end, query)).toList(), ZONE));
+                    queries.stream().map(query -> at(end, query)).toList(), scene.zone));
         }
         for (int i = 0; i < queries.size(); i++) {
             try {
-                PostgresView view = new PostgresView(session, queries.get(i), PostgresTables.WITH_TYPED);
-                assertThat(view.script.warnings()).noneMatch(warning -> warning.kind() == SqlWarning.Kind.CLOCK);
-                for (int turn = 0; turn < ENDS.size(); turn++) {
+                PostgresView view = new PostgresView(
+                        scene.session,
+                        queries.get(i),
+                        data.stream().map(TableData::table).toList());
+                for (int turn = 0; turn < scene.ends.size(); turn++) {
                     JsonNode answer = answers.get(turn).get(i);
                     NativeQuery.Cut cut = NativeQuery.Cut.inTurn(i + turn);
                     assertThat(answer.get("error")).isNull();
-                    assertThat(view.result(data, cut, seed, START, ENDS.get(turn))
+                    assertThat(view.result(data, cut, seed, scene.start, scene.ends.get(turn))
                                     .rowDifference(answer))
-                            .as("%s, at %s", cut, ENDS.get(turn))
+                            .as("seed %d, %s, in %s at %s", seed, cut, scene.zone, scene.ends.get(turn))
                             .isEmpty();
                 }
             } catch (RuntimeException | AssertionError e) {
@@ -118,7 +152,7 @@ class PostgresClockTest {
     private static String at(Instant time, String query) {
         String now = "('" + time + "'::timestamptz)";
         return query.replace("is_due(timestamp)", "timestamp < now()")
-                .replaceAll("\\bage\\((?!now\\(\\),|localtimestamp,)", "age(current_date, ")
+                .replaceAll("\\bage\\((?!now\\(\\),|localtimestamp,|\\w+, )", "age(current_date, ")
                 .replace("'now'::text", "now()")
                 .replace("now()", now)
                 .replace("localtimestamp", "(" + now + "::timestamp)")

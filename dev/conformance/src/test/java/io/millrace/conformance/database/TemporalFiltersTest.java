@@ -15,7 +15,6 @@ import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.result.PlannedScript;
-import io.millrace.planner.text.SqlWarning;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -113,7 +112,6 @@ class TemporalFiltersTest {
     private void assertFollowsTheClock(SqlSession session, String sql) throws Exception {
         MaintainedTable table = new MaintainedTable(session, "recent", Dialects.flink(sql), InputTables.ALL);
         assertThat(table.kindOfKey()).isNotEqualTo("none");
-        assertThat(table.warnings()).noneMatch(warning -> warning.kind() == SqlWarning.Kind.CLOCK);
 
         Duration span = sql.contains("accounts") ? Duration.ofDays(3) : Duration.ofSeconds(90);
         for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {

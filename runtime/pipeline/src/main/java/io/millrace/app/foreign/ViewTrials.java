@@ -12,6 +12,7 @@ import io.millrace.operators.Volatility;
 import io.millrace.plan.Calc;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.ClientDdl;
+import io.millrace.planner.analysis.FrozenClocks;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.result.PlannedScript;
@@ -178,7 +179,8 @@ final class ViewTrials {
                     errors.put(name, error);
                     // The binder lists what it refuses, and would refuse the same in a plain view.
                     if (error.getSuppressed().length == 0
-                            && (!Collections.disjoint(texts.words(view(name)), CHANGING)
+                            && (error.getCause() instanceof FrozenClocks.Refusal
+                                    || !Collections.disjoint(texts.words(view(name)), CHANGING)
                                     || !Collections.disjoint(inputsOf(view(name)), plain))) {
                         changing.add(name);
                     }
@@ -187,11 +189,10 @@ final class ViewTrials {
     }
 
     private static boolean isChanging(PlannedScript script) {
-        return script.warnings().stream().anyMatch(warning -> warning.kind() == SqlWarning.Kind.CLOCK)
-                || PlanReader.read(script.planJson()).nodes().stream()
-                        .anyMatch(node -> node instanceof Calc calc
-                                && Stream.concat(calc.projection().stream(), Stream.ofNullable(calc.condition()))
-                                        .anyMatch(Volatility::readsClockOrChance));
+        return PlanReader.read(script.planJson()).nodes().stream()
+                .anyMatch(node -> node instanceof Calc calc
+                        && Stream.concat(calc.projection().stream(), Stream.ofNullable(calc.condition()))
+                                .anyMatch(Volatility::readsClockOrChance));
     }
 
     /** A view whose inputs are missing is planned without them, so that its own obstacles show too. */
