@@ -47,18 +47,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A row whose event time is null or outside the range of SQL timestamps is rejected and does not advance the watermark. The
  * exception is a delete in an upsert stream, which may carry nothing but its key. In such a stream, a rejected row also deletes its key.
  *
- * <p>With a limit on how far a row may be ahead, a row whose watermark exceeds both the clock and the stream by more is rejected, too. A
- * stream that is itself ahead of the clock by more, such as a simulation, may jump by as much as it leads. The first row has no stream to
- * be compared with: if it is that far ahead of the clock, it passes, but leaves it to the next row to set the watermark.
+ * <p>With a limit on how far a row may be ahead, no row takes the watermark beyond the clock, and one that is further ahead than the limit passes
+ * without moving it at all. A time without a zone is ahead only if it is so in every zone.
  */
 public final class WatermarkAssignerOperator implements Operator {
     private static final int VERSION_WITH_SUBSTREAMS = 3;
     private static final int VERSION = 2;
-    private static final int VERSION_WITHOUT_FIRST_ROW = 1;
+    private static final int FIRST_VERSION = 1;
     private static final long NOT_STARTED = Long.MIN_VALUE;
 
     /** How long idle splits have to follow the first one that resumes, unless the idle timeout is shorter. */
     private static final long WAKE_MILLIS = 1_000;
+
+    private static final long EASTERNMOST_ZONE_MILLIS = TimeUnit.HOURS.toMillis(14);
 
     private static final long MIN_TIME_MILLIS =
             Instant.parse("0000-01-01T00:00:00Z").toEpochMilli();
@@ -78,8 +79,7 @@ public final class WatermarkAssignerOperator implements Operator {
     private final long delayMillis;
     private final long idleTimeoutMillis;
 
-    /** 0: no limit. */
-    private final long maxAheadMillis;
+    private final Ahead ahead;
 
     /** Watermarks are above this. */
     private final long floorMillis;
@@ -92,9 +92,6 @@ public final class WatermarkAssignerOperator implements Operator {
 
     /** The largest so far; none has come while it is {@link #floorMillis}. */
     private long maxWatermark;
-
-    /** Whether a first row was too far ahead of the clock to set the watermark. */
-    private boolean hasSkippedFirstRow;
 
     private long activeSinceMillis = NOT_STARTED;
     private boolean idle;
@@ -109,6 +106,12 @@ public final class WatermarkAssignerOperator implements Operator {
     /** @param isUpsert whether the input is an upsert stream */
     private record EventTime(String column, Expression expression, boolean isUpsert) {}
 
+    /**
+     * @param limitMillis 0 if the clock does not bound the watermark
+     * @param zoneMillis by how much the event time of the present can exceed the clock
+     */
+    private record Ahead(long limitMillis, long zoneMillis) {}
+
     private WatermarkAssignerOperator(
             CompiledCalc watermark,
             long delayMillis,
@@ -116,8 +119,8 @@ public final class WatermarkAssignerOperator implements Operator {
             long floorMillis,
             ConstraintRows rows,
             long idleTimeoutMillis,
-            long maxAheadMillis) {
-        this.maxAheadMillis = maxAheadMillis;
+            Ahead ahead) {
+        this.ahead = ahead;
         this.watermark = watermark;
         this.delayMillis = delayMillis;
         this.eventTime = eventTime;
@@ -185,6 +188,7 @@ public final class WatermarkAssignerOperator implements Operator {
                 ? List.of(undelayed)
                 : List.of(undelayed, time.expression());
         Compiled<CompiledCalc> compiled = compiler.compileCalc(inputType, columns, null);
+        boolean isLocal = watermark.type().is(LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE);
         RowText text = new RowText(inputType, compiler);
         OperatorFactory factory = () -> new WatermarkAssignerOperator(
                 compiled.newInstance(),
@@ -193,7 +197,7 @@ public final class WatermarkAssignerOperator implements Operator {
                 floorMillis,
                 new ConstraintRows(text, new int[0]),
                 idleTimeoutMillis,
-                maxAheadMillis);
+                new Ahead(maxAheadMillis, isLocal ? EASTERNMOST_ZONE_MILLIS : 0));
         return factory.acceptingResults(false);
     }
 
@@ -268,18 +272,9 @@ public final class WatermarkAssignerOperator implements Operator {
         }
     }
 
-    /** The largest undelayed watermark that the next row may set. It never falls while rows are processed. */
+    /** The largest undelayed watermark that a row may set. */
     private long ceilingMillis() {
-        if (maxAheadMillis == 0) {
-            return Long.MAX_VALUE;
-        }
-        long now = evaluation.processingTimeMillis();
-        long stream = hasWatermark() ? Math.min(Math.max(now, maxWatermark + delayMillis), MAX_TIME_MILLIS) : now;
-        return stream + Math.max(maxAheadMillis, stream - now);
-    }
-
-    private boolean hasWatermark() {
-        return maxWatermark > floorMillis;
+        return ahead.limitMillis == 0 ? Long.MAX_VALUE : evaluation.processingTimeMillis() + ahead.zoneMillis;
     }
 
     /** Visits the rows in order. Keeps those that have a computed watermark and a usable time; only they advance the watermark. */
@@ -316,7 +311,8 @@ public final class WatermarkAssignerOperator implements Operator {
             }
             int index = next++;
             if (eventTime == null || isUsable(millis(eventTimes(computed), index))) {
-                return keepsTimed(batch, row, millis(computed.column(WATERMARK), index));
+                advanceFor(millis(computed.column(WATERMARK), index));
+                return true;
             }
             if (eventTime.isUpsert() && batch.rowKind(row) == Batch.DELETE) {
                 return true;
@@ -342,17 +338,12 @@ public final class WatermarkAssignerOperator implements Operator {
             return kept.withRowKinds(kinds);
         }
 
-        private boolean keepsTimed(Batch batch, int row, long undelayedMillis) {
-            if (undelayedMillis <= ceilingMillis() || (!hasWatermark() && hasSkippedFirstRow)) {
-                advanceTo(undelayedMillis);
-                rowWatermarkMillis = undelayedMillis == Long.MIN_VALUE ? Long.MIN_VALUE : undelayedMillis - delayMillis;
-            } else if (!hasWatermark()) {
-                hasSkippedFirstRow = true;
-            } else if (Batch.isAddition(batch.rowKind(row))) {
-                rows.reject(batch, row, fromTheFuture(undelayedMillis));
-                return deletesInstead(row);
+        private void advanceFor(long undelayedMillis) {
+            long reached = Math.min(undelayedMillis, ceilingMillis());
+            if (reached != Long.MIN_VALUE && undelayedMillis - reached <= ahead.limitMillis) {
+                advanceTo(reached);
+                rowWatermarkMillis = reached - delayMillis;
             }
-            return true;
         }
     }
 
@@ -376,16 +367,6 @@ public final class WatermarkAssignerOperator implements Operator {
 
     private static boolean isUsable(long timeMillis) {
         return timeMillis >= MIN_TIME_MILLIS && timeMillis <= MAX_TIME_MILLIS;
-    }
-
-    private MillraceException fromTheFuture(long timeMillis) {
-        String option = EventTimeOptions.MAX_AHEAD.key();
-        return new MillraceException(
-                ErrorCode.DATA,
-                "The event time is too far ahead of both the clock and its stream ('" + option + "'): "
-                        + Instant.ofEpochMilli(timeMillis),
-                "Correct the sender's clock, or allow such events: SET '" + option + "' = '0'.",
-                null);
     }
 
     private static MillraceException unusable(Column times, int row) {
@@ -495,7 +476,7 @@ public final class WatermarkAssignerOperator implements Operator {
     }
 
     /**
-     * Bytes: version, largest watermark, since when active, whether idle; from version 2 on, whether the first row was skipped; in version
+     * Bytes: version, largest watermark, since when active, whether idle; from version 2 on, a byte that is no longer used; in version
      * 3, the substreams.
      */
     @Override
@@ -504,7 +485,7 @@ public final class WatermarkAssignerOperator implements Operator {
         out.writeLong(maxWatermark);
         out.writeLong(activeSinceMillis);
         out.writeBoolean(idle);
-        out.writeBoolean(hasSkippedFirstRow);
+        out.writeBoolean(false);
         if (substreams != null) {
             substreams.snapshot(out);
         }
@@ -512,12 +493,13 @@ public final class WatermarkAssignerOperator implements Operator {
 
     @Override
     public void restore(DataInput in) throws IOException {
-        int version =
-                Snapshots.readVersion(in, VERSION_WITHOUT_FIRST_ROW, VERSION_WITH_SUBSTREAMS, "watermark assigner");
+        int version = Snapshots.readVersion(in, FIRST_VERSION, VERSION_WITH_SUBSTREAMS, "watermark assigner");
         maxWatermark = in.readLong();
         activeSinceMillis = in.readLong();
         idle = in.readBoolean();
-        hasSkippedFirstRow = version > VERSION_WITHOUT_FIRST_ROW && in.readBoolean();
+        if (version > FIRST_VERSION) {
+            in.readBoolean();
+        }
         substreams = version == VERSION_WITH_SUBSTREAMS ? SubstreamWatermarks.restore(in) : null;
     }
 
@@ -528,7 +510,6 @@ public final class WatermarkAssignerOperator implements Operator {
 
     @Override
     public void forgetWatermark() {
-        hasSkippedFirstRow = false;
         substreams = null;
         maxWatermark = floorMillis;
     }

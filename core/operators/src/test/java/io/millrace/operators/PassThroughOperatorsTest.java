@@ -140,7 +140,7 @@ class PassThroughOperatorsTest {
     private record RejectingContext(List<FailedRow> rejected) implements OperatorContext {
         @Override
         public EpochClock clock() {
-            return new ManualClock(0);
+            return new ManualClock(1_000);
         }
 
         @Override
@@ -203,10 +203,14 @@ class PassThroughOperatorsTest {
         }
     }
 
-    /** The watermark and the rejected rows, at a clock of 0 and with a limit of 100; the same in one batch and with a restart after each row. */
+    /** The watermark and the rejected rows, where the present ends at 1,000 and with a limit of 100; the same in one batch and with a restart after each row. */
     private static String afterTimes(long... times) throws IOException {
-        WatermarkAssigner node = new WatermarkAssigner(Nodes.header(TIMED), column(TIMED, 1), 1);
-        OperatorFactory factory = WatermarkAssignerOperator.factory(node, TIMED, false, 0, 100, COMPILER);
+        return afterTimes(TestRows.rowType("name STRING, t TIMESTAMP_LTZ(3)"), times);
+    }
+
+    private static String afterTimes(RowType type, long... times) throws IOException {
+        WatermarkAssigner node = new WatermarkAssigner(Nodes.header(type), column(type, 1), 1);
+        OperatorFactory factory = WatermarkAssignerOperator.factory(node, type, false, 0, 100, COMPILER);
         List<TestRow> rows =
                 LongStream.of(times).mapToObj(time -> row("a", time)).toList();
         List<String> outcomes = new ArrayList<>();
@@ -216,7 +220,7 @@ class PassThroughOperatorsTest {
             Operator assigner = factory.create();
             assigner.open(context);
             for (List<TestRow> batch : batches) {
-                assigner.process(0, TestRows.batch(TIMED, batch), kept -> {});
+                assigner.process(0, TestRows.batch(type, batch), kept -> {});
                 ByteArrayOutputStream state = new ByteArrayOutputStream();
                 assigner.snapshot(new DataOutputStream(state));
                 assigner = factory.create();
@@ -231,13 +235,15 @@ class PassThroughOperatorsTest {
     }
 
     @Test
-    void aRowFarAheadOfBothTheClockAndItsStreamIsRejected() throws IOException {
-        assertThat(afterTimes(10, 9_000, 9_001, 20)).isEqualTo("watermark 20, rejected 2");
-        assertThat(afterTimes(9_000, 10, 9_000, 20)).as("the first row").isEqualTo("watermark 20, rejected 1");
-        assertThat(afterTimes(-9_000, 10, 90, 180, 300))
-                .as("history, then faster than the clock")
-                .isEqualTo("watermark 300, rejected 0");
-        assertThat(afterTimes(1_000, 1_500, 2_500, 90_000)).as("a simulation").isEqualTo("watermark 2500, rejected 1");
+    void aRowFromTheFuturePassesAndMovesNoWatermark() throws IOException {
+        assertThat(afterTimes(10, 9_000, 9_001, 20)).isEqualTo("watermark 20, rejected 0");
+        assertThat(afterTimes(9_000, 9_001, 10)).as("the first rows").isEqualTo("watermark 10, rejected 0");
+        assertThat(afterTimes(10, 1_100)).as("within the limit").isEqualTo("watermark 1000, rejected 0");
+        assertThat(afterTimes(10, 1_101)).as("beyond the limit").isEqualTo("watermark 10, rejected 0");
+        assertThat(afterTimes(1_050, 1_140, 1_230)).as("in small steps").isEqualTo("watermark 1000, rejected 0");
+        assertThat(afterTimes(TIMED, 50_400_000, 50_401_101))
+                .as("the local time of the easternmost zone")
+                .isEqualTo("watermark 50400000, rejected 0");
     }
 
     @Test

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.expression.user.FunctionClasses;
+import io.millrace.plan.EventTimeOptions;
 import io.millrace.plan.OnError;
 import io.millrace.plan.OnOverflow;
 import io.millrace.plan.json.PlanReader;
@@ -145,6 +146,7 @@ final class ProgramCompiler {
     static TableEnvironment environment(TestProgram program, TableEnvironment environment) {
         environment.getConfig().addConfiguration(program.defaults());
         environment.getConfig().set(OnError.OPTION, OnError.FAIL); // as Flink does
+        environment.getConfig().set(EventTimeOptions.LATE_ROWS, EventTimeOptions.LateRows.DROP);
         Rewrites.of(environment).prepareValidator(((TableEnvironmentImpl) environment).getPlanner());
         environment.getConfig().set(OnOverflow.OPTION, OnOverflow.WRAP);
         for (TestStep step : program.setupSteps()) {

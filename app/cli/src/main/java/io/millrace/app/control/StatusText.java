@@ -83,7 +83,7 @@ final class StatusText {
             if (lateRows > 0) {
                 problems.append(String.format(
                         Locale.ROOT,
-                        "\n%s:\n  %,d rows were late and were dropped: they are older than the WATERMARK of their table"
+                        "\n%s:\n  %,d rows were late and are not in the result: they are older than the WATERMARK of their table"
                                 + " allows.\n",
                         pipeline.path("name").asText(),
                         lateRows));

@@ -58,7 +58,7 @@ class StatusTextTest {
                         "counts +running +native +1 min +4,000 +12 +9,012 +0 +2 +48,213 +1.2 GB 12 s ago, in 0.3 s")
                 .containsPattern("prices +stopped +native +0 +0 +0 +0 +0 *\n")
                 .contains("\ncounts:\n  Waiting for room in /srv.\n")
-                .contains("\ncounts:\n  9,012 rows were late and were dropped");
+                .contains("\ncounts:\n  9,012 rows were late and are not in the result");
     }
 
     @Test

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds for each row the next period in which both conditions of a {@link TemporalFilter} hold. */
 final class Validity implements AutoCloseable {
-    private static final Consumer<FailedRow> IGNORED = failure -> {};
 
     private final @Nullable ClockSearch begins;
     private final @Nullable ClockSearch lasts;
@@ -58,8 +57,9 @@ final class Validity implements AutoCloseable {
         long[] from = new long[rows.size()];
         Arrays.setAll(from, row -> leaves[row] <= enters[row] ? enters[row] : NEVER);
         while (Arrays.stream(from).anyMatch(time -> time != NEVER)) {
-            long[] begun = firstTimes(begins, true, rows, firstTimes(lasts, true, rows, from, IGNORED), IGNORED);
-            long[] expired = firstTimes(lasts, false, rows, begun, IGNORED);
+            long[] begun =
+                    firstTimes(begins, true, rows, firstTimes(lasts, true, rows, from, failure -> {}), failure -> {});
+            long[] expired = firstTimes(lasts, false, rows, begun, failure -> {});
             for (int row = 0; row < from.length; row++) {
                 if (from[row] != NEVER) {
                     enters[row] = begun[row];
@@ -68,7 +68,7 @@ final class Validity implements AutoCloseable {
                 }
             }
         }
-        long[] setBack = firstTimes(begins, false, rows, enters, IGNORED);
+        long[] setBack = firstTimes(begins, false, rows, enters, failure -> {});
         Arrays.setAll(leaves, row -> Math.min(leaves[row], setBack[row]));
         return new Periods(enters, leaves);
     }

@@ -85,7 +85,7 @@ public abstract class SourceContract {
         append("backfill", List.of(day(10), day(200)));
 
         new SqlRun(
-                        "SET 'millrace.late-rows' = 'dead-letter'; SET 'millrace.on-error' = 'fail';" + table
+                        "SET 'millrace.on-error' = 'fail';" + table
                                 + total(
                                         "(SELECT SUM(amount) AS amount FROM TUMBLE(TABLE events, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end)"))
                 .runUntil("total", TestRow.row(0, DAY_SECONDS / 10 + DAY_SECONDS / 200));

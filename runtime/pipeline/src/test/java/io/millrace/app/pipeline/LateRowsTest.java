@@ -42,7 +42,7 @@ class LateRowsTest {
     @Test
     void lateRowsOfOneKeyAndWindowAreCountedOneByOne() {
         assertThat(lateRows(
-                        "",
+                        "SET 'millrace.late-rows' = 'drop';",
                         PER_MINUTE,
                         List.of(row("a", HOUR)),
                         List.of(row("a", 1L), row("a", 2L), row("a", HOUR), row("a", 3L))))
@@ -51,16 +51,12 @@ class LateRowsTest {
     }
 
     @Test
-    void lateRowsCanBeKeptAsDeadLetters() {
+    void lateRowsAreDeadLetters() {
         String over = "SELECT device, COUNT(*) OVER (PARTITION BY device ORDER BY ts) FROM events";
         for (String query : List.of(PER_MINUTE, over)) {
             letters.clear();
 
-            long late = lateRows(
-                    "SET 'millrace.late-rows' = 'dead-letter';",
-                    query,
-                    List.of(row("a", HOUR)),
-                    List.of(row("b", 1L), row("b", 2L)));
+            long late = lateRows("", query, List.of(row("a", HOUR)), List.of(row("b", 1L), row("b", 2L)));
 
             assertThat(late).isEqualTo(2);
             assertThat(letters).hasSize(2).allSatisfy(letter -> {
@@ -79,11 +75,7 @@ class LateRowsTest {
                 List.of(row("a", 2 * HOUR)));
 
         assertThat(late).isZero();
-        assertThat(letters)
-                .singleElement()
-                .extracting(DeadLetter::reason)
-                .asString()
-                .contains("too far ahead");
+        assertThat(letters).isEmpty();
     }
 
     /** Runs two epochs at two o'clock. */

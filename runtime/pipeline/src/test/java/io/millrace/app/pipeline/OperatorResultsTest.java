@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class OperatorResultsTest {
     private static final String TABLES = """
-            SET 'millrace.late-rows' = 'dead-letter';
             CREATE TABLE events (device STRING, ts TIMESTAMP(3), n AS CAST(CHAR_LENGTH(device) AS BIGINT), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen');
             CREATE TABLE counts (device STRING, n BIGINT) WITH ('connector' = 'blackhole');
             CREATE VIEW latest AS SELECT device, n, ts FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY device ORDER BY ts DESC) AS r FROM events) WHERE r = 1;
