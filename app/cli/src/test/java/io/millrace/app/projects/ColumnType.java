@@ -8,7 +8,6 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -90,17 +89,17 @@ record ColumnType(String sql, String declared, String read, List<String> edges, 
                                 : "x"
                                         + HexFormat.of()
                                                 .formatHex(Base64.getDecoder().decode(text)));
-            case "TIME" -> LocalTime.parse(text).truncatedTo(ChronoUnit.MILLIS).toString();
+            case "TIME" -> LocalTime.parse(text).toString();
             case "DATE" -> timestamp(text).replaceFirst("T.*", "");
             case "TIMESTAMP", "TIMESTAMP_LTZ" -> timestamp(text);
             default -> abridged("'" + text + "'");
         };
     }
 
-    /** With what docs/reference/connectors/cdc.md says about infinity and about dates that do not exist. Instants are read in UTC. */
+    /** With what docs/reference/connectors/cdc.md says about dates that do not exist. Instants are read in UTC. */
     private static String timestamp(String text) {
         if (text.endsWith("infinity")) {
-            return text.startsWith("-") ? "0001-01-01T00:00" : "9999-12-31T23:59:59.999999";
+            return text;
         }
         String local = text.replace(' ', 'T').replaceFirst("(Z|\\+00(:00)?)$", "");
         try {

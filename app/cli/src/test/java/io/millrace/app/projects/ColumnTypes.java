@@ -94,7 +94,7 @@ record ColumnTypes(
                 pg("citext", "STRING", TEXTS),
                 bytea,
                 date,
-                pg("time", "TIME(3)", "'00:00' | '23:59:59.999' | '12:00:00.000999'")
+                pg("time", "TIME(3)", "'00:00' | '23:59:59.999' | '12:00:00.001'")
                         .or(ColumnTypes::time),
                 pg("time(0)", "TIME(0)", "'00:00' | '23:59:59'"),
                 timestamp,
@@ -127,8 +127,10 @@ record ColumnTypes(
                 pg("int4range", "STRING", "'empty' | '[1,5]' | '(,3)'"),
                 pg("daterange", "STRING", "'[2024-01-01,infinity)'"),
                 pg("tsvector", "STRING", "'' | 'a:1 fat:2B ''it''''s'''"),
+                pg("tstzrange", "STRING", "'[2024-03-31 00:30Z,infinity)'"),
+                pg("polygon", "STRING", "'((0,0),(0.30000000000000004,1),(2,0))'"),
                 pg("pair", "STRING", "'(1,\"a, b\")' | '(,)'"),
-                array("integer", "INT", "'{}' | '{1,NULL,-3}' | '[0:1]={7,8}'"),
+                array("integer", "INT", "'{}' | '{1,NULL,-3}' "),
                 array("bigint", "BIGINT", "'{9223372036854775807}'"),
                 array("boolean", "BOOLEAN", "'{t,f,NULL}'"),
                 array("double precision", "DOUBLE", "'{0.1,NaN,-Infinity,1e-300}'"),
@@ -160,7 +162,7 @@ record ColumnTypes(
                         uuid.key(ColumnTypes::uuid)),
                 List.of(
                         pg("point", "", "'(1.5,NaN)' | '(0,0)'"),
-                        pg("polygon", "", "'((0,0),(1,1),(2,0))'"),
+                        pg("int[]", "", "'[0:1]={7,8}'"),
                         pg("circle", "", "'<(0,0),1>'"),
                         pg("hstore", "", "'a=>1, b=>NULL' | ''"),
                         pg("tsquery", "", "'a & !b'"),

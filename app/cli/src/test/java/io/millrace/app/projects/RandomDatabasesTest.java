@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows random tables of real databases with the real server, while applications write to them, change their schemas, either
- * side restarts or is killed, and the database is restored from a snapshot.
+ * side restarts or is killed, the database refuses the stream's login, and it is restored from a snapshot.
  *
  * <ul>
  *   <li>Every state that a pipeline commits is one that the database had at a commit, across tables, and the last is the present.
@@ -41,7 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
  *   <li>In the end the pipelines are healthy and have no dead letters, and each database has one slot or binary log client.
  * </ul>
  *
- * A seed decides tables and transactions. The number of its batch decides the disturbances, and that of its project the time zones.
+ * A seed decides tables and transactions. The number of its batch decides the disturbances, and that of its project the time zones and the settings of the
+ * servers and users.
  */
 @Tag("slow")
 @Tag("programs")
@@ -228,6 +229,7 @@ class RandomDatabasesTest {
         copy(disturbances.inFirstCopy());
         eachSeed(seed -> seed.burst(true));
         awaitPresent();
+        lockOut();
         checkSinks();
 
         eachImport(ImportedSchema::migrate);
@@ -292,6 +294,15 @@ class RandomDatabasesTest {
         if (isUnseen) {
             disturb(Disturbance.KILL);
         }
+        awaitPresent();
+    }
+
+    /** The databases refuse the streams until the pipelines have noticed, and commit meanwhile. The pipelines have to recover by themselves. */
+    private void lockOut() throws Exception {
+        join(submit(databases, SourceDatabase::lockOutStream));
+        eachSeed(seed -> seed.burst(false));
+        await(batch -> !batch.unhealthy(server).isEmpty(), batch -> batch.fail("healthy without its database"));
+        join(submit(databases, SourceDatabase::admitStream));
         awaitPresent();
     }
 

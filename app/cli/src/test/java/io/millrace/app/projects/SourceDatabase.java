@@ -9,6 +9,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /** A real database server, and what differs between the products. */
 abstract class SourceDatabase implements AutoCloseable {
@@ -20,14 +22,19 @@ abstract class SourceDatabase implements AutoCloseable {
         this.types = types;
     }
 
-    /** @param zone any number, which chooses the server's time zone */
+    /** @param zone any number, which chooses the server's time zone, and is the seed of its other settings */
     static SourceDatabase start(String name, long zone) throws Exception {
         return switch (name) {
             case "postgres" ->
-                new Postgres(List.of("America/St_Johns", "Asia/Kathmandu", "UTC", "Pacific/Kiritimati")
-                        .get(Math.floorMod(zone, 4)));
+                new Postgres(
+                        List.of("America/St_Johns", "Asia/Kathmandu", "UTC", "Pacific/Kiritimati")
+                                .get(Math.floorMod(zone, 4)),
+                        new SplittableRandom(zone));
             case "mariadb", "mysql" ->
-                new Mysql(name, List.of("+05:45", "-08:00", "+13:00", "+00:00").get(Math.floorMod(zone, 4)));
+                new Mysql(
+                        name,
+                        List.of("+05:45", "-08:00", "+13:00", "+00:00").get(Math.floorMod(zone, 4)),
+                        new SplittableRandom(zone));
             default -> throw new IllegalArgumentException(name + " is none of postgres, mariadb and mysql");
         };
     }
@@ -46,6 +53,11 @@ abstract class SourceDatabase implements AutoCloseable {
 
     /** The zone of the pipelines. */
     abstract String localTimeZone();
+
+    /** Ends the sessions of the stream's user, and refuses new ones until {@link #admitStream}. */
+    abstract void lockOutStream() throws Exception;
+
+    abstract void admitStream() throws Exception;
 
     abstract void crash() throws Exception;
 
@@ -109,20 +121,55 @@ abstract class SourceDatabase implements AutoCloseable {
     }
 
     private static final class Postgres extends SourceDatabase {
+        /** Each setting with values that are not its default. */
+        private static final List<List<String>> SETTINGS = Stream.of(
+                        "extra_float_digits|0|-5",
+                        "bytea_output|escape",
+                        "IntervalStyle|sql_standard|iso_8601|postgres_verbose",
+                        "DateStyle|German|SQL, DMY|Postgres, MDY",
+                        "standard_conforming_strings|off",
+                        "quote_all_identifiers|on",
+                        "default_transaction_isolation|repeatable read|read committed",
+                        "client_min_messages|error|debug1")
+                .map(setting -> List.of(setting.split("\\|")))
+                .toList();
+
         private final PostgresServer server;
 
-        Postgres(String zone) throws Exception {
+        Postgres(String zone, SplittableRandom random) throws Exception {
             super("postgres", ColumnTypes.ofPostgres());
             server = PostgresServer.start("wal_level=logical", "timezone=" + zone);
             execute("CREATE EXTENSION citext; CREATE EXTENSION hstore; CREATE TYPE mood AS ENUM ('glad', 'it''s, odd');"
                     + " CREATE TYPE pair AS (a int, b text); CREATE DOMAIN positive AS int CHECK (VALUE > 0);"
-                    + " CREATE DOMAIN birthday AS date");
+                    + " CREATE DOMAIN birthday AS date; CREATE USER stream SUPERUSER");
+            for (List<String> setting : SETTINGS) {
+                String scope =
+                        List.of("SYSTEM", "DATABASE postgres", "ROLE stream").get(random.nextInt(3));
+                execute("ALTER %s SET %s = '%s'"
+                        .formatted(scope, setting.get(0), setting.get(random.nextInt(1, setting.size()))));
+            }
+            execute("SELECT pg_reload_conf()");
+        }
+
+        @Override
+        void lockOutStream() throws SQLException {
+            execute("ALTER ROLE stream NOLOGIN");
+            execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'stream'");
+        }
+
+        @Override
+        void admitStream() throws SQLException {
+            execute("ALTER ROLE stream LOGIN");
         }
 
         @Override
         Connection connect() throws SQLException {
             return session(
-                    server.jdbcUrl() + "?preferQueryMode=simple", PostgresServer.USER, "any", "SET timezone = 'UTC'");
+                    server.jdbcUrl() + "?preferQueryMode=simple",
+                    PostgresServer.USER,
+                    "any",
+                    "SET timezone = 'UTC'; SET extra_float_digits = 3; SET bytea_output = hex; SET IntervalStyle = postgres;"
+                            + " SET standard_conforming_strings = on; SET quote_all_identifiers = off; SET default_transaction_isolation = 'read committed'");
         }
 
         @Override
@@ -133,7 +180,7 @@ abstract class SourceDatabase implements AutoCloseable {
         @Override
         String cdcOptions() {
             return "'connector' = 'postgres-cdc', 'hostname' = '127.0.0.1', 'port' = '" + server.port()
-                    + "', 'username' = 'postgres', 'password' = 'unchecked', 'database-name' = 'postgres'";
+                    + "', 'username' = 'stream', 'password' = 'unchecked', 'database-name' = 'postgres'";
         }
 
         @Override
@@ -224,16 +271,42 @@ abstract class SourceDatabase implements AutoCloseable {
     }
 
     private static final class Mysql extends SourceDatabase {
+        private static final int UNKNOWN_SESSION = 1094;
+
         private final MariaDbServer server;
         private final String zone;
 
-        Mysql(String name, String zone) throws Exception {
+        Mysql(String name, String zone, SplittableRandom random) throws Exception {
             super(name, ColumnTypes.ofMysql(name.equals("mariadb")));
             this.zone = zone;
             String timeZone = "--default-time-zone=" + zone;
+            String mode = "--sql-mode=STRICT_TRANS_TABLES,PAD_CHAR_TO_FULL_LENGTH"
+                    + (random.nextBoolean() ? ",NO_BACKSLASH_ESCAPES" : "");
             server = name.equals("mariadb")
-                    ? MariaDbServer.start(timeZone, "--log-bin=log", "--binlog-format=ROW", "--server-id=1")
-                    : MariaDbServer.startMySql(timeZone, "--sync-binlog=0");
+                    ? MariaDbServer.start(timeZone, mode, "--log-bin=log", "--binlog-format=ROW", "--server-id=1")
+                    : MariaDbServer.startMySql(timeZone, mode, "--sync-binlog=0");
+            server.execute("CREATE USER stream IDENTIFIED BY 'test'; GRANT ALL ON *.* TO stream");
+        }
+
+        @Override
+        void lockOutStream() throws Exception {
+            server.execute("ALTER USER stream ACCOUNT LOCK");
+            for (String id : server.execute("SELECT id FROM information_schema.processlist WHERE user = 'stream'")
+                    .lines()
+                    .toList()) {
+                try {
+                    execute("KILL " + id);
+                } catch (SQLException e) {
+                    if (e.getErrorCode() != UNKNOWN_SESSION) {
+                        throw e;
+                    }
+                }
+            }
+        }
+
+        @Override
+        void admitStream() throws Exception {
+            server.execute("ALTER USER stream ACCOUNT UNLOCK");
         }
 
         @Override
@@ -253,7 +326,7 @@ abstract class SourceDatabase implements AutoCloseable {
         @Override
         String cdcOptions() {
             return "'connector' = 'mysql-cdc', 'hostname' = '127.0.0.1', 'port' = '" + server.port()
-                    + "', 'username' = 'test', 'password' = 'test', 'database-name' = 'test'";
+                    + "', 'username' = 'stream', 'password' = 'test', 'database-name' = 'test'";
         }
 
         @Override

@@ -102,6 +102,20 @@ public final class NumberText {
         return negative ? -value : value;
     }
 
+    /** Whether a text has anything but zeros after so many places behind its point. */
+    public static boolean hasDigitsBeyond(byte[] in, int from, int to, int places) {
+        int point = from;
+        while (point < to && in[point] != '.') {
+            point++;
+        }
+        for (int i = point + 1 + places; i < to; i++) {
+            if (in[i] != '0') {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** What {@link #unscaledDecimal} returns for text that it does not read. */
     public static final long NOT_PLAIN = Long.MIN_VALUE;
 

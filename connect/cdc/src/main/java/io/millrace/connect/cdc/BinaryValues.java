@@ -42,7 +42,7 @@ final class BinaryValues {
     private BinaryValues() {}
 
     /** Null for the types that {@link LogValues} has to convert. */
-    static @Nullable Decoder decoder(int oid, int modifier, InfiniteValues infinite) {
+    static @Nullable Decoder decoder(int oid, int modifier) {
         return switch (oid) {
             case Oid.BOOL -> value -> NODES.booleanNode(value.get() != 0);
             case Oid.INT2 -> value -> NODES.numberNode(value.getShort());
@@ -56,11 +56,10 @@ final class BinaryValues {
             case Oid.UUID -> value -> NODES.textNode(new UUID(value.getLong(), value.getLong()).toString());
             case Oid.BYTEA ->
                 value -> NODES.binaryNode(value.array(), value.arrayOffset() + value.position(), value.remaining());
-            case Oid.DATE ->
-                value -> PostgresValues.json("date", PostgresValues.date(EPOCH.plusDays(value.getInt())), infinite);
-            case Oid.TIMESTAMP -> value -> NODES.textNode(timestamp(value.getLong(), infinite));
+            case Oid.DATE -> value -> PostgresValues.json("date", PostgresValues.date(EPOCH.plusDays(value.getInt())));
+            case Oid.TIMESTAMP -> value -> NODES.textNode(localTime(value.getLong()));
             case Oid.TIMESTAMPTZ ->
-                value -> NODES.textNode(instant(value.getLong(), modifier < 0 ? MICRO_DIGITS : modifier, infinite));
+                value -> NODES.textNode(instant(value.getLong(), modifier < 0 ? MICRO_DIGITS : modifier));
             case Oid.NUMERIC -> hasUsualScale(modifier) ? value -> NODES.textNode(numeric(value, modifier >= 0)) : null;
             default -> null;
         };
@@ -71,9 +70,9 @@ final class BinaryValues {
                 value.array(), value.arrayOffset() + value.position(), value.remaining(), StandardCharsets.UTF_8);
     }
 
-    private static String timestamp(long micros, InfiniteValues infinite) {
+    private static String localTime(long micros) {
         return isInfinite(micros)
-                ? infinite.text(micros > 0, "timestamp")
+                ? PostgresValues.infinity(micros > 0)
                 : timestamp(micros).toString();
     }
 
@@ -89,9 +88,9 @@ final class BinaryValues {
     }
 
     /** Debezium writes as many fractional digits as the column has. */
-    private static String instant(long micros, int digits, InfiniteValues infinite) {
+    private static String instant(long micros, int digits) {
         if (isInfinite(micros)) {
-            return infinite.text(micros > 0, "timestamptz");
+            return PostgresValues.infinity(micros > 0);
         }
         LocalDateTime time = timestamp(micros);
         StringBuilder text = new StringBuilder(32).append(time.toLocalDate());

@@ -28,13 +28,7 @@ interface Catalog extends AutoCloseable {
             List<SourceTable> tables,
             List<Finding> findings,
             @Nullable String gap,
-            boolean hasNumericIntervals,
-            InfiniteValues infinite) {
-        Inspection(
-                List<SourceTable> tables, List<Finding> findings, @Nullable String gap, boolean hasNumericIntervals) {
-            this(tables, findings, gap, hasNumericIntervals, InfiniteValues.BOUNDS);
-        }
-    }
+            boolean hasNumericIntervals) {}
 
     /** The result of {@link #complete}. */
     enum Completion {
@@ -64,8 +58,11 @@ interface Catalog extends AutoCloseable {
 
     Inspection inspect(Selection selection) throws SQLException;
 
-    /** What may make a declared table wrong without stopping it. */
-    List<Finding> warnings(TableDefinition declaration, Inspection inspection) throws SQLException;
+    /** Why the log cannot keep a table right as it is declared, apart from the types of its columns. */
+    List<Finding> checkDeclaration(TableDefinition declaration, Inspection inspection) throws SQLException;
+
+    /** What needs an operator's attention, and changes no row. */
+    List<Finding> warnings();
 
     /** Checks what only matters when a table joins; it changes nothing. */
     List<Finding> checkJoin(Selection selection, Inspection inspection) throws SQLException;

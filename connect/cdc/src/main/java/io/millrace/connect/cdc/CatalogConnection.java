@@ -19,7 +19,7 @@ final class CatalogConnection implements AutoCloseable {
     static final int TIMEOUT_MILLIS = 30_000;
 
     /** It lasts until the end of the query's transaction, so nothing stays on a session that a pooler shares with an application. */
-    private static final String WITHOUT_JIT = "SELECT set_config('jit', 'off', true); ";
+    private static final String WITHOUT_JIT = "SELECT set_config('jit', 'off', true)";
 
     private final Connection connection;
     private boolean avoidsJit;
@@ -61,11 +61,16 @@ final class CatalogConnection implements AutoCloseable {
     }
 
     List<Row> rows(String sql, String... parameters) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(avoidsJit ? WITHOUT_JIT + sql : sql)) {
+        return rowsWith(avoidsJit ? WITHOUT_JIT : null, sql, parameters);
+    }
+
+    /** @param settings a query that runs first, in the same transaction */
+    private List<Row> rowsWith(@Nullable String settings, String sql, String... parameters) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(settings == null ? sql : settings + "; " + sql)) {
             for (int i = 0; i < parameters.length; i++) {
                 query.setString(i + 1, parameters[i]);
             }
-            if (!query.execute() || (avoidsJit && !query.getMoreResults())) {
+            if (!query.execute() || (settings != null && !query.getMoreResults())) {
                 throw new SQLException("The statement has no rows: " + sql);
             }
             try (ResultSet result = query.getResultSet()) {
@@ -78,11 +83,11 @@ final class CatalogConnection implements AutoCloseable {
         }
     }
 
-    /** For a query that may take longer than {@link #TIMEOUT_MILLIS}. */
+    /** For a query of PostgreSQL that may take longer than {@link #TIMEOUT_MILLIS}, or than the role's {@code statement_timeout}. */
     List<Row> slowRows(Duration timeout, String sql, String... parameters) throws SQLException {
         connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
         try {
-            return rows(sql, parameters);
+            return rowsWith(WITHOUT_JIT + ", set_config('statement_timeout', '0', true)", sql, parameters);
         } finally {
             if (!connection.isClosed()) {
                 connection.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
@@ -95,6 +100,12 @@ final class CatalogConnection implements AutoCloseable {
     Row first(String sql, String... parameters) throws SQLException {
         List<Row> rows = rows(sql, parameters);
         return rows.isEmpty() ? null : rows.get(0);
+    }
+
+    /** As {@link #first}, after a query that changes settings for the transaction. */
+    @Nullable
+    Row firstWith(String settings, String sql, String... parameters) throws SQLException {
+        return rowsWith(settings, sql, parameters).stream().findFirst().orElse(null);
     }
 
     /** The row of a query that always has one. */

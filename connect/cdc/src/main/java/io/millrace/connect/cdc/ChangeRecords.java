@@ -66,8 +66,7 @@ final class ChangeRecords {
     private static final Pattern INTERVAL =
             Pattern.compile("P(-?\\d+)Y(-?\\d+)M(-?\\d+)DT(-?\\d+)H(-?\\d+)M(-?[\\d.]+)S");
 
-    private static final DatabaseJson FORM = new DatabaseJson(InfiniteValues.BOUNDS);
-    private static final DatabaseJson WITH_INFINITY = new DatabaseJson(InfiniteValues.WORDS);
+    private static final DatabaseJson FORM = new DatabaseJson();
 
     private final Catalog catalog;
 
@@ -114,7 +113,7 @@ final class ChangeRecords {
                     row.set(column.name(), value(table, after, column));
                 }
             }
-            table.countPlaces(row);
+
             boolean isOfLog = !change.getString("op").equals("r");
             if (!isOfLog || !catalog.omitsValues() || complete(table, change, key, keyBytes, row)) {
                 FeedEvent event = event(table, change, keyBytes, bytes(table, row));
@@ -136,7 +135,7 @@ final class ChangeRecords {
                 row.set(name, before != null && PLACEHOLDERS.contains(value) ? value(table, before, column) : value);
             }
         }
-        table.countPlaces(row);
+
         byte[] bytes = JSON.writeValueAsBytes(row);
         return describe(table, change, digest(table(change.getStruct("source")), bytes), bytes);
     }
@@ -218,19 +217,15 @@ final class ChangeRecords {
     }
 
     private static JsonNode value(StreamTable table, Struct row, Field column) {
-        return value(
-                row,
-                column,
-                table.inspection != null && table.inspection.hasNumericIntervals(),
-                table.selection.infinite());
+        return value(row, column, table.inspection != null && table.inspection.hasNumericIntervals());
     }
 
-    static JsonNode value(Struct row, Field column, boolean hasNumericIntervals, InfiniteValues infinite) {
+    static JsonNode value(Struct row, Field column, boolean hasNumericIntervals) {
         Object value = row.getWithoutDefault(column.name());
         if (value != null && Interval.SCHEMA_NAME.equals(column.schema().name()) && hasNumericIntervals) {
             return micros(value.toString());
         }
-        return (infinite == InfiniteValues.WORDS ? WITH_INFINITY : FORM).of(column.schema(), value);
+        return FORM.of(column.schema(), value);
     }
 
     /** As Debezium computes it; its own setting would apply to all tables of the stream. */

@@ -98,7 +98,7 @@ final class ChangeRouter implements AutoCloseable {
         if (!isActive(table)) {
             return;
         }
-        Map<String, Integer> places = table.places;
+
         if (table.keyless != null) {
             count(table, table.keyless, change);
         } else if ((table.mayShareKeys() || hasNetChanges(table))
@@ -109,9 +109,6 @@ final class ChangeRouter implements AutoCloseable {
             for (FeedEvent event : form.events(table, change)) {
                 add(table, name, event);
             }
-        }
-        if (places != table.places) {
-            checks.inspectSoon();
         }
     }
 

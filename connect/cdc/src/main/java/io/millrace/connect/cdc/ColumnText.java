@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 record ColumnText(Column column, SqlDialect dialect, String name, String sql, Function<JsonNode, String> ofTopic) {
     /** The types of PostgreSQL whose values the topic has in another form than the server's text. */
-    private static final Pattern CONVERTED = Pattern.compile(
-            "(.*\\.)?(interval|money|hstore|point|geometry|geography|vector|halfvec|sparsevec|bit)\\b.*");
+    private static final Pattern CONVERTED =
+            Pattern.compile("(.*\\.)?(interval|money|hstore|point|vector|halfvec|bit)\\b.*");
 
     private static final String MYSQL_TIME = "TRIM(TRAILING '.' FROM TRIM(TRAILING '0' FROM %s))";
 

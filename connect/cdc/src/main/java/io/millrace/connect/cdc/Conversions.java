@@ -1,14 +1,10 @@
 package io.millrace.connect.cdc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.connect.cdc.SourceTable.Column;
-import io.millrace.connect.cdc.SourceTable.Kind;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.plan.postgres.TextType;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.table.types.logical.ArrayType;
@@ -24,28 +20,26 @@ final class Conversions {
     private static final Pattern DECIMAL = Pattern.compile("(?:numeric|decimal)\\((\\d+),(\\d+)\\).*");
     private static final Pattern TIME =
             Pattern.compile("(?:time|timestamp|datetime)(?:\\((\\d)\\))?( with.*)?(?:\\[])?");
+    private static final int EVENT_TIME_DIGITS = 3;
     private static final String OR_IGNORE =
             ", or accept this with '" + DatabaseOptions.IGNORE_CONVERSIONS.key() + "' = 'true'.";
 
-    /** Numbers are rounded. */
-    final List<Finding> rounded = new ArrayList<>();
+    /** The declared type is narrower than the column's, so the table is not read. */
+    final List<Finding> narrowed = new ArrayList<>();
 
     /** Values are kept, and compare differently. */
     final List<Finding> reinterpreted = new ArrayList<>();
 
-    /** Values get the lower precision or range that the declaration asks for, as an event time has to. */
+    /** Values get the lower precision that the declaration asks for, as an event time has to. */
     final List<Finding> coarsened = new ArrayList<>();
 
-    /** @param places by column, the most decimal places that a value has had */
-    Conversions(TableDefinition declaration, List<SourceTable> tables, Map<String, Integer> places) {
+    Conversions(TableDefinition declaration, List<SourceTable> tables) {
         if (Boolean.parseBoolean(declaration.options().get(DatabaseOptions.IGNORE_CONVERSIONS.key()))) {
             return;
         }
         for (RowType.RowField field : declaration.physicalType().getFields()) {
             for (SourceTable table : tables) {
-                table.column(field.getName())
-                        .ifPresent(column ->
-                                check(table, column, element(field.getType()), places.getOrDefault(column.name(), 0)));
+                table.column(field.getName()).ifPresent(column -> check(table, column, element(field.getType())));
             }
         }
     }
@@ -54,16 +48,17 @@ final class Conversions {
         return type instanceof ArrayType array ? element(array.getElementType()) : type;
     }
 
-    private void check(SourceTable table, Column column, LogicalType declared, int placesSeen) {
+    private void check(SourceTable table, Column column, LogicalType declared) {
         String subject = "column " + column.name() + " of " + table.name() + " has type " + column.type();
         String fix = "Declare it with that type" + OR_IGNORE;
         Matcher time = TIME.matcher(column.type());
-        if (declared instanceof DecimalType decimal && Math.max(placesSeen, scale(column)) > decimal.getScale()) {
-            rounded.add(Finding.inDeclaration(
-                    subject + ", and its values are rounded to the declared " + decimal.getScale() + " decimal places",
-                    "Declare it with " + Math.max(placesSeen, scale(column)) + " places" + OR_IGNORE));
+        if (declared instanceof DecimalType decimal && scale(column) > decimal.getScale()) {
+            narrowed.add(Finding.inDeclaration(
+                    subject + ", whose values would be rounded to the declared " + decimal.getScale()
+                            + " decimal places",
+                    "Declare it with " + scale(column) + " places" + OR_IGNORE));
         } else if (declared.is(LogicalTypeRoot.FLOAT) && column.type().startsWith("double")) {
-            rounded.add(Finding.inDeclaration(subject + ", and its values are rounded to single precision", fix));
+            narrowed.add(Finding.inDeclaration(subject + ", whose values would be rounded to single precision", fix));
         } else if (declared.is(LogicalTypeFamily.APPROXIMATE_NUMERIC)
                 && !column.type().matches("(real|float|double|smallint|tinyint).*")) {
             coarsened.add(Finding.inDeclaration(
@@ -71,20 +66,16 @@ final class Conversions {
         } else if (declared.isAnyOf(LogicalTypeFamily.TIME, LogicalTypeFamily.TIMESTAMP) && time.matches()) {
             // Without a precision, PostgreSQL has microseconds and MySQL seconds.
             int digits = time.group(1) != null ? Integer.parseInt(time.group(1)) : time.group(2) != null ? 6 : 0;
-            if (digits > LogicalTypeChecks.getPrecision(declared)) {
+            int kept = LogicalTypeChecks.getPrecision(declared);
+            if (kept < Math.min(digits, EVENT_TIME_DIGITS)) {
+                narrowed.add(Finding.inDeclaration(
+                        subject + ", whose values would be cut to " + kept + " fractional digits", fix));
+            } else if (kept < digits && declared.is(LogicalTypeFamily.TIMESTAMP)) {
                 coarsened.add(Finding.inDeclaration(
-                        subject + ", and is read with " + LogicalTypeChecks.getPrecision(declared) + " of its " + digits
-                                + " fractional digits",
-                        (declared.is(LogicalTypeFamily.TIME)
-                                        ? "Declare it as text"
-                                        : "Declare more digits unless it is an event time")
-                                + OR_IGNORE));
+                        subject + ", and is read with " + kept + " of its " + digits + " fractional digits",
+                        "Declare more digits unless it is an event time" + OR_IGNORE));
             }
-        } else if (declared.is(LogicalTypeFamily.INTEGER_NUMERIC)
-                && !declared.is(LogicalTypeRoot.BIGINT)
-                && column.type().startsWith("bigint")) {
-            coarsened.add(Finding.inDeclaration(
-                    subject + ", so rows with values beyond the declared type become dead letters", fix));
+
         } else if (column.comparison() != null
                 && declared.is(LogicalTypeFamily.CHARACTER_STRING)
                 && TextType.of(declared)
@@ -96,39 +87,11 @@ final class Conversions {
         }
     }
 
-    /** 0 for a type that cannot be declared exactly. Its values are judged instead. */
+    /** 0 for a type that cannot be declared exactly. A value with more places is then an error of its row. */
     private static int scale(Column column) {
         Matcher decimal = DECIMAL.matcher(column.type());
         return decimal.matches() && Integer.parseInt(decimal.group(1)) <= DecimalType.MAX_PRECISION
                 ? Integer.parseInt(decimal.group(2))
                 : 0;
-    }
-
-    /** The columns whose {@link #places} have to be counted. */
-    static List<String> withFreeScale(List<SourceTable> tables) {
-        return tables.stream()
-                .flatMap(table -> table.columns().stream())
-                .filter(column ->
-                        column.kind() == Kind.FRACTION || column.kind() == Kind.INTEGER || column.kind() == Kind.ARRAY)
-                .filter(column -> scale(column) == 0
-                        && !column.type().matches("((tiny|small|medium|big)?int(eger)?|text|uuid|character)\\b.*"))
-                .map(Column::name)
-                .distinct()
-                .toList();
-    }
-
-    /** The decimal places of a number without its trailing zeros, or the most in an array of numbers. */
-    static int places(JsonNode value) {
-        if (value.isArray()) {
-            return value.valueStream().mapToInt(Conversions::places).max().orElse(0);
-        }
-        String text = value.asText();
-        try {
-            return text.indexOf('.') < 0
-                    ? 0
-                    : new BigDecimal(text).stripTrailingZeros().scale();
-        } catch (NumberFormatException e) {
-            return 0;
-        }
     }
 }

@@ -24,13 +24,18 @@ import org.jspecify.annotations.Nullable;
  * @param partitions their ids
  * @param columns those that all rows have correctly, each with a digest of its signatures in all tables
  * @param storage by column, as of the last inspection; null in what earlier releases stored
+ * @param revision of the way in which values were read; 0 in what earlier releases stored
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record CopiedSchema(
         Map<String, String> tables,
         Set<String> partitions,
         Map<String, String> columns,
-        @Nullable Map<String, ColumnStorage> storage) {
+        @Nullable Map<String, ColumnStorage> storage,
+        int revision) {
+    /** From 1 on, values do not depend on the settings of the database's sessions. */
+    static final int REVISION = 1;
+
     private static final int DIGEST_LENGTH = 8;
 
     /** @param reason why all rows have to be copied again; null if they need not be */
@@ -43,24 +48,26 @@ record CopiedSchema(
 
     /** For a topic of a release that did not store this. */
     static CopiedSchema adopt(List<SourceTable> now) {
-        return of(now, Column::isAsInEarlierReleases);
+        return of(now, column -> column.isAsInEarlierReleases() && !column.mayHaveBeenMisread());
     }
 
     private static CopiedSchema of(List<SourceTable> now, Predicate<Column> isCopied) {
-        return new CopiedSchema(ids(now), Set.copyOf(partitions(now).keySet()), digests(now, isCopied), storage(now));
+        return new CopiedSchema(
+                ids(now), Set.copyOf(partitions(now).keySet()), digests(now, isCopied), storage(now), REVISION);
     }
 
     /** The same, after the tables have moved to another publication. */
     CopiedSchema withIdsOf(List<SourceTable> now) {
-        return new CopiedSchema(ids(now), partitions, columns, storage);
+        return new CopiedSchema(ids(now), partitions, columns, storage, revision);
     }
 
     /** Takes note of what has changed in the catalog. */
     Update update(List<SourceTable> now, Catalog catalog) throws SQLException {
         Map<String, String> digests = digests(now, column -> true);
         Map<String, ColumnStorage> stored = storage(now);
-        CopiedSchema valid = without(column ->
-                !Objects.equals(columns.get(column), digests.get(column)) || isRewritten(column, stored.get(column)));
+        CopiedSchema valid = without(column -> !Objects.equals(columns.get(column), digests.get(column))
+                || isRewritten(column, stored.get(column))
+                || mayHaveBeenMisread(column, now));
         if (!ids(now).equals(tables)) {
             return new Update(
                     valid,
@@ -77,13 +84,19 @@ record CopiedSchema(
                 return new Update(valid, "the new partition " + partition.getValue() + " has rows");
             }
         }
-        return new Update(new CopiedSchema(tables, Set.copyOf(present.keySet()), valid.columns, stored), null);
+        return new Update(
+                new CopiedSchema(tables, Set.copyOf(present.keySet()), valid.columns, stored, REVISION), null);
     }
 
     /** Whether a column has been copied with another type than it has now. */
     boolean hasChanged(String column, List<SourceTable> now) {
         String copied = columns.get(column);
         return copied != null && !copied.equals(digests(now, any -> true).get(column));
+    }
+
+    private boolean mayHaveBeenMisread(String column, List<SourceTable> now) {
+        return revision < REVISION
+                && now.stream().flatMap(table -> table.column(column).stream()).anyMatch(Column::mayHaveBeenMisread);
     }
 
     private boolean isRewritten(String column, @Nullable ColumnStorage now) {
@@ -104,7 +117,7 @@ record CopiedSchema(
         kept.keySet().removeIf(names);
         kept.remove(KeylessRows.COLUMN); // it is a digest of all the others
 
-        return new CopiedSchema(tables, partitions, kept, storage);
+        return new CopiedSchema(tables, partitions, kept, storage, revision);
     }
 
     private static Map<String, String> ids(List<SourceTable> now) {

@@ -30,13 +30,12 @@ final class CopyEncoder {
     private final long timeMillis;
     private final JsonNode[] values;
     private final int[] key;
-    private final int[] freeScales;
+
     private final ByteSink buffer = new ByteSink();
 
     /** For each column {@code "name":}. */
     private final byte[][] labels;
 
-    private final Map<String, Integer> places = new HashMap<>();
     private Map<String, String> headers;
     private int[] written = {};
     private List<FeedEvent> events = new ArrayList<>();
@@ -59,7 +58,7 @@ final class CopyEncoder {
         List<String> all = columns.stream().map(Column::name).toList();
         this.values = new JsonNode[all.size()];
         this.key = request.key().stream().mapToInt(all::indexOf).toArray();
-        this.freeScales = indexes(Conversions.withFreeScale(request.inspection().tables()));
+
         this.labels = new byte[all.size()][];
         for (int i = 0; i < labels.length; i++) {
             buffer.clear();
@@ -97,9 +96,7 @@ final class CopyEncoder {
                     : columns.get(i).decoder().decode(tuple.limit(end));
             tuple.clear().position(end);
         }
-        for (int i : freeScales) {
-            places.merge(columns.get(i).name(), Conversions.places(values[i]), Math::max);
-        }
+
         byte[] row = object(written);
         if (row.length > ChangeRecords.MAX_ROW_BYTES && key.length > 0) {
             writeOnly(request.selection().columns());
@@ -149,8 +146,8 @@ final class CopyEncoder {
     PostgresCopy.Rows take(boolean isLast) {
         Set<String> lacking = new HashSet<>(request.columns());
         IntStream.of(written).forEach(i -> lacking.remove(columns.get(i).name()));
-        PostgresCopy.Rows rows = new PostgresCopy.Rows(
-                source, events, lacking, Map.copyOf(places), events.isEmpty() ? null : lastKey(), isLast);
+        PostgresCopy.Rows rows =
+                new PostgresCopy.Rows(source, events, lacking, events.isEmpty() ? null : lastKey(), isLast);
         events = new ArrayList<>();
         bytes = 0;
         return rows;

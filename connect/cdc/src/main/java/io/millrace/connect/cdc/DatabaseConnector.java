@@ -140,8 +140,7 @@ abstract class DatabaseConnector extends FedConnector implements SchemaSource {
                 config,
                 table -> config(new TableOptions(table)),
                 catalog -> catalog instanceof PostgresCatalog postgres
-                        ? new PostgresSchemaReader(
-                                postgres, config, Boolean.parseBoolean(server.get(PostgresConnector.COLLATIONS.key())))
+                        ? new PostgresSchemaReader(postgres, config)
                         : new MysqlSchemaReader(catalog, config));
     }
 
@@ -161,10 +160,15 @@ abstract class DatabaseConnector extends FedConnector implements SchemaSource {
     @Override
     protected final FeedTable read(TableOptions options) {
         Map<String, String> config = config(options);
+        Map<String, String> format = new HashMap<>(FORMAT);
+        if (!options.get(DatabaseOptions.IGNORE_CONVERSIONS)) {
+            format.put("key.json.millrace.exact", "true");
+            format.put("value.json.millrace.exact", "true");
+        }
         return new FeedTable(
                 () -> new DatabaseFeed(connector, dialect, config, table -> config(new TableOptions(table))),
                 true,
-                FORMAT);
+                format);
     }
 
     /** Debezium's word for where reading begins. */

@@ -48,7 +48,8 @@ final class DatabaseInspector implements SchemaSource.Inspector {
         /** One result for each selection. */
         List<Catalog.Inspection> inspect(List<Selection> selections) throws SQLException;
 
-        default List<Finding> warnings(TableDefinition table, Catalog.Inspection inspection) throws SQLException {
+        default List<Finding> checkDeclaration(TableDefinition table, Catalog.Inspection inspection)
+                throws SQLException {
             return List.of();
         }
     }
@@ -113,11 +114,11 @@ final class DatabaseInspector implements SchemaSource.Inspector {
         for (int i = 0; i < tables.size(); i++) {
             TableDefinition table = tables.get(i);
             Catalog.Inspection inspection = inspections.get(i);
-            Conversions conversions = new Conversions(table, inspection.tables(), Map.of());
+            Conversions conversions = new Conversions(table, inspection.tables());
             found.addAll(problems(true, inspection.findings()));
             found.addAll(problems(true, DeclaredColumns.check(table, inspection.tables())));
-            found.addAll(problems(true, ask(() -> reader.warnings(table, inspection))));
-            found.addAll(problems(true, conversions.rounded));
+            found.addAll(problems(true, ask(() -> reader.checkDeclaration(table, inspection))));
+            found.addAll(problems(true, conversions.narrowed));
             found.addAll(problems(false, conversions.reinterpreted));
             found.addAll(problems(false, conversions.coarsened));
         }

@@ -27,19 +27,12 @@ final class DatabaseJson extends ConnectJson {
     private static final long NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MILLIS = 1_000;
 
-    private final InfiniteValues infinite;
-
-    DatabaseJson(InfiniteValues infinite) {
-        this.infinite = infinite;
-    }
-
     @Override
     protected @Nullable JsonNode ofNamed(String schemaName, Object value) {
         if (schemaName.equals(INTEGER)) {
             return BigIntegerNode.valueOf(new BigInteger(value.toString()));
         } else if (schemaName.startsWith(PostgresValues.SCHEMA_PREFIX)) {
-            return PostgresValues.json(
-                    schemaName.substring(PostgresValues.SCHEMA_PREFIX.length()), value.toString(), infinite);
+            return PostgresValues.json(schemaName.substring(PostgresValues.SCHEMA_PREFIX.length()), value.toString());
         }
         return super.ofNamed(schemaName, value);
     }
@@ -48,7 +41,7 @@ final class DatabaseJson extends ConnectJson {
     protected @Nullable String text(String schemaName, Object value) {
         if (schemaName.equals("io.debezium.time.ZonedTimestamp")
                 && value.toString().endsWith("infinity")) {
-            return infinite.text(!value.toString().startsWith("-"), "timestamptz");
+            return PostgresValues.infinity(!value.toString().startsWith("-"));
         }
         if (!(value instanceof Number number)) {
             return super.text(schemaName, value);
@@ -81,7 +74,7 @@ final class DatabaseJson extends ConnectJson {
     /** A time on the wall: databases store it without a zone, and so does the column. */
     private String timestamp(long count, long perSecond) {
         if (count > INFINITE || count < -INFINITE) {
-            return infinite.text(count > 0, "timestamp");
+            return PostgresValues.infinity(count > 0);
         }
         long nanos = Math.floorMod(count, perSecond) * (NANOS / perSecond);
         return LocalDateTime.ofEpochSecond(Math.floorDiv(count, perSecond), (int) nanos, ZoneOffset.UTC)

@@ -39,7 +39,7 @@ final class DatabaseOptions {
             .booleanType()
             .defaultValue(false)
             .withDescription(
-                    "Whether declared types may round the database's values, or compare them differently, without a warning.");
+                    "Whether declared types round the database's values as a cast does, and may compare them differently.");
 
     static final ConfigOption<String> COLUMNS = ConfigOptions.key("scan.columns")
             .stringType()

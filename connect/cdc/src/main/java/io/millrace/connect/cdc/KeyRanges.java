@@ -2,6 +2,7 @@ package io.millrace.connect.cdc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
+import io.millrace.connect.OutputSettings;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.verify.RangeMatcher.Checksum;
 import io.millrace.verify.RowPace;
@@ -99,7 +100,8 @@ final class KeyRanges {
                 || key.stream().anyMatch(part -> part.literal("") == null)) {
             return null;
         }
-        connection.execute(isPostgres ? "SET timezone = 'UTC'; SET jit = off" : "SET time_zone = '+00:00'");
+        connection.execute(
+                isPostgres ? OutputSettings.postgres(false) + "; SET jit = off" : "SET time_zone = '+00:00'");
         KeyRanges ranges = new KeyRanges(connection, dialect, table, key, columns);
         boolean hasMore = true;
         while (hasMore) {

@@ -79,10 +79,7 @@ final class LogValues {
             Object value = PgOutputReplicationMessage.getValue(
                     name, type, column.typeExpression(), BinaryValues.text(text), () -> connection, true, types);
             return ChangeRecords.value(
-                    schema.valueFromColumnData(new Object[] {value}),
-                    field,
-                    inspection.hasNumericIntervals(),
-                    inspection.infinite());
+                    schema.valueFromColumnData(new Object[] {value}), field, inspection.hasNumericIntervals());
         };
     }
 

@@ -36,7 +36,8 @@ final class MysqlCatalog implements Catalog {
 
     private static final String VARIABLES = """
             SHOW GLOBAL VARIABLES WHERE Variable_name IN ('log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_value_options',
-                'log_bin_compress', 'innodb_native_foreign_keys', 'time_zone', 'log_slave_updates', 'log_replica_updates', 'wsrep_on')""";
+                'log_bin_compress', 'innodb_native_foreign_keys', 'time_zone', 'log_slave_updates', 'log_replica_updates', 'wsrep_on',
+                'sql_mode', 'sql_select_limit')""";
     static final String TABLES = """
             SELECT table_name AS name, table_type AS type FROM information_schema.tables WHERE table_schema = ? ORDER BY 1""";
     private static final String COLUMNS = """
@@ -62,6 +63,8 @@ final class MysqlCatalog implements Catalog {
     private final Map<String, List<Row>> tablesByDatabase = new HashMap<>();
     private List<String> databases = List.of();
     private boolean hidesCascades;
+    private boolean padsText;
+    private boolean limitsRows;
     private boolean isMaria;
     private @Nullable ZoneId zone;
     private List<Finding> unlogged = List.of();
@@ -94,6 +97,8 @@ final class MysqlCatalog implements Catalog {
         connection.rows(VARIABLES).forEach(row -> variables.put(row.text("variable_name"), row.text("value")));
         zone = zone(variables.getOrDefault("time_zone", "SYSTEM"));
         isMaria = variables.containsKey("log_bin_compress");
+        padsText = variables.getOrDefault("sql_mode", "").contains("PAD_CHAR_TO_FULL_LENGTH");
+        limitsRows = !variables.getOrDefault("sql_select_limit", "").equals(Long.toUnsignedString(-1));
         // From MySQL 9.6 on, cascades are in the log unless InnoDB handles foreign keys itself.
         hidesCascades = !"OFF".equals(variables.get("innodb_native_foreign_keys"));
         databases = connection.rows("SELECT schema_name AS name FROM information_schema.schemata").stream()
@@ -273,7 +278,16 @@ final class MysqlCatalog implements Catalog {
                 kind + (isWidened ? "" : " " + row.text("type")) + (kind == Kind.INSTANT ? " " + zoneOrUtc() : "");
         boolean isAsBefore = (kind != Kind.INSTANT || zoneOrUtc().equals(ZoneOffset.UTC))
                 && !MysqlValues.hadOtherForm(row.text("type"));
-        return new Column(row.text("name"), row.text("type"), kind, signature, null, isAsBefore, null);
+        return new Column(
+                row.text("name"),
+                row.text("type"),
+                kind,
+                signature,
+                null,
+                isAsBefore,
+                limitsRows || (padsText && base.equals("char")),
+                null,
+                null);
     }
 
     private ZoneId zoneOrUtc() {
@@ -300,15 +314,20 @@ final class MysqlCatalog implements Catalog {
     }
 
     @Override
-    public List<Finding> warnings(TableDefinition declaration, Inspection inspection) throws SQLException {
-        List<Finding> warnings = new ArrayList<>();
+    public List<Finding> warnings() {
+        return List.of();
+    }
+
+    @Override
+    public List<Finding> checkDeclaration(TableDefinition declaration, Inspection inspection) throws SQLException {
+        List<Finding> findings = new ArrayList<>();
         for (SourceTable table : inspection.tables()) {
             if (hidesCascades
                     && !Boolean.parseBoolean(declaration.options().get(MysqlConnector.IGNORE_CASCADES.key()))) {
                 String[] name = table.name().split("\\.", 2);
                 connection
                         .rows(FOREIGN_KEYS, name[0], name[1], name[0], name[1])
-                        .forEach(key -> checkCascade(declaration, table, key, warnings));
+                        .forEach(key -> checkCascade(declaration, table, key, findings));
             }
             boolean declaresLocalTime = declaration.physicalType().getFields().stream()
                     .filter(field -> field.getType().is(LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE))
@@ -316,15 +335,15 @@ final class MysqlCatalog implements Catalog {
                             .filter(column -> column.kind() == Kind.INSTANT)
                             .isPresent());
             if (zone == null && declaresLocalTime) {
-                warnings.add(Finding.inDeclaration(
-                        "the server does not report the name of its time zone, so TIMESTAMP columns are shown in UTC",
+                findings.add(Finding.inDeclaration(
+                        "the server does not report the name of its time zone, in which it shows its TIMESTAMP columns",
                         "Add it to the table, for example 'server-time-zone' = 'Europe/Berlin'."));
             }
         }
-        return warnings;
+        return findings;
     }
 
-    private static void checkCascade(TableDefinition declaration, SourceTable table, Row key, List<Finding> warnings) {
+    private static void checkCascade(TableDefinition declaration, SourceTable table, Row key, List<Finding> findings) {
         boolean isDeclared = declaration.physicalType().getFieldNames().contains(key.text("child"));
         String onDelete = key.text("on_delete");
         String action = onDelete.equals("CASCADE") || (isDeclared && !WITHOUT_EFFECT.contains(onDelete))
@@ -333,12 +352,12 @@ final class MysqlCatalog implements Catalog {
                         ? "ON UPDATE " + key.text("on_update")
                         : null;
         if (action != null) {
-            warnings.add(Finding.inDatabase(
+            findings.add(Finding.inDatabase(
                     "foreign key " + key.text("name") + " of " + table.name() + " has " + action
                             + ", and the binary log does not show what such a cascade changes",
                     "Have the application change those rows itself, and add the key again without that action after: ALTER TABLE "
                             + table.sqlName() + " DROP FOREIGN KEY " + quoted(key.text("name"))
-                            + "; or accept stale rows with '"
+                            + "; or, if no cascade ever changes a row, declare that with '"
                             + MysqlConnector.IGNORE_CASCADES.key() + "' = 'true'."));
         }
     }

@@ -1,5 +1,6 @@
 package io.millrace.connect.cdc;
 
+import io.millrace.connect.OutputSettings;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.FeedIdentity;
 import io.millrace.connect.kafka.DefaultBroker;
@@ -29,7 +30,7 @@ public final class MysqlConnector extends DatabaseConnector {
             .booleanType()
             .defaultValue(false)
             .withDescription(
-                    "Whether the pipeline counts as healthy although cascades of foreign keys are not in the binary log.");
+                    "Whether the table is read although cascades of its foreign keys are not in the binary log.");
 
     /** Says each of its steps by Java's own logging, which nobody has set up; held, since loggers are forgotten. */
     private static final Logger READER_OF_LOG = Logger.getLogger("com.github.shyiko.mysql.binlog");
@@ -87,6 +88,7 @@ public final class MysqlConnector extends DatabaseConnector {
         config.put("driver.connectionTimeZone", "+00:00");
         config.put("driver.forceConnectionTimeZoneToSession", "true");
         config.put("driver.yearIsDateType", "false");
+        config.put("driver.sessionVariables", OutputSettings.MYSQL);
         String zone = options.find(TIME_ZONE).orElse(null);
         if (zone == null) {
             return;

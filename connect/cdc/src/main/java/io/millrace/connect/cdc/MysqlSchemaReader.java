@@ -126,7 +126,7 @@ final class MysqlSchemaReader implements DatabaseInspector.SchemaReader {
     }
 
     @Override
-    public List<Finding> warnings(TableDefinition table, Catalog.Inspection inspection) throws SQLException {
-        return catalog.warnings(table, inspection);
+    public List<Finding> checkDeclaration(TableDefinition table, Catalog.Inspection inspection) throws SQLException {
+        return catalog.checkDeclaration(table, inspection);
     }
 }

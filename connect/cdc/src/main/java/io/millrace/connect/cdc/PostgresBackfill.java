@@ -36,11 +36,7 @@ final class PostgresBackfill extends Backfill {
         if (tables().isEmpty() || !isStillValid(rows)) {
             return;
         }
-        Map<String, Integer> places = table.places;
-        rows.places().forEach(table::countPlaces);
-        if (!places.equals(table.places)) {
-            context.checks().inspectSoon();
-        }
+
         for (FeedEvent event : rows.events()) {
             if (table.keyless == null) {
                 table.addFilled(rows.source(), event);

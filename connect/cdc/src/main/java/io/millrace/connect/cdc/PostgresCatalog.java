@@ -3,6 +3,7 @@ package io.millrace.connect.cdc;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
+import io.millrace.connect.OutputSettings;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.connect.cdc.PostgresTables.Table;
 import io.millrace.connect.feed.FeedStream;
@@ -208,8 +209,7 @@ final class PostgresCatalog implements Catalog {
                 found.describe(publication(), printedColumns(), isNumeric),
                 findings,
                 hasGap ? "the publication did not carry all its changes" : null,
-                isNumeric,
-                selection.infinite());
+                isNumeric);
     }
 
     private PostgresTables find(Selection selection) throws SQLException {
@@ -274,7 +274,12 @@ final class PostgresCatalog implements Catalog {
     }
 
     @Override
-    public List<Finding> warnings(TableDefinition declaration, Inspection inspection) {
+    public List<Finding> checkDeclaration(TableDefinition declaration, Inspection inspection) {
+        return List.of();
+    }
+
+    @Override
+    public List<Finding> warnings() {
         return slot().warnings();
     }
 
@@ -537,7 +542,8 @@ final class PostgresCatalog implements Catalog {
                     : typeName(table, column).equals("bpchar") ? "" : "::text";
             selected.add(Publication.quoted(column) + cast + " AS c" + selected.size());
         }
-        Row current = connection.first(
+        Row current = connection.firstWith(
+                OutputSettings.postgres(true),
                 "SELECT xmin, " + String.join(", ", selected) + " FROM " + table.sqlName() + " WHERE "
                         + String.join(" AND ", conditions),
                 values.toArray(String[]::new));
@@ -547,8 +553,7 @@ final class PostgresCatalog implements Catalog {
                     column,
                     PostgresValues.json(
                             asText.contains(column) ? "text" : typeName(table, column),
-                            current.values().get("c" + i),
-                            table.infinite()));
+                            current.values().get("c" + i)));
         }
         if (current == null) {
             return Completion.ROW_IS_GONE;

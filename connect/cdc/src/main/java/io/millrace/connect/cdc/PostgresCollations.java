@@ -13,8 +13,6 @@ final class PostgresCollations {
     /** The key of the database's default among the oids. */
     static final String DEFAULT_OID = "100";
 
-    static final PostgresCollations NONE = new PostgresCollations();
-
     /** The default, those that users have created, and those that columns and domains have. */
     private static final String COLLATIONS = """
             SELECT 100::oid AS oid, 'pg_catalog' AS schema, '' AS sql_schema, 'default' AS name, '"default"' AS sql_name,

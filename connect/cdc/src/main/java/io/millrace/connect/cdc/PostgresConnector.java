@@ -29,13 +29,8 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
     private static final ConfigOption<String> SLOT = DatabaseOptions.text("slot.name");
     private static final ConfigOption<String> PLUGIN =
             ConfigOptions.key("decoding.plugin.name").stringType().defaultValue("pgoutput");
-    /** Whether an import brings the database's collations. It is off for projects that are older than these. */
-    static final ConfigOption<Boolean> COLLATIONS =
-            ConfigOptions.key("scan.collations").booleanType().defaultValue(false);
-
-    /** Whether infinite dates and timestamps stay so; see {@link InfiniteValues}. */
-    static final ConfigOption<Boolean> INFINITY =
-            ConfigOptions.key("scan.infinity").booleanType().defaultValue(false);
+    /** Projects of earlier releases have these options for what is now always done. */
+    private static final List<String> ALWAYS_ON = List.of("scan.collations", "scan.infinity");
 
     /** The consent to a replication slot in a database that does not limit what it retains. */
     static final ConfigOption<Boolean> UNLIMITED_WAL =
@@ -58,8 +53,13 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
         String table = TablePattern.of(options.get(SCHEMA), options.get(DatabaseOptions.TABLE));
         String slot = options.find(SLOT).orElseGet(() -> slot(options.table().name()));
         options.withoutEffect(CHANGELOG, "the engine derives the old row of an update where it is needed");
-        options.get(INFINITY); // for the Selection
-        options.get(COLLATIONS); // a table has the options of its server
+        for (String name : ALWAYS_ON) {
+            if (!options.get(ConfigOptions.key(name).booleanType().defaultValue(true))) {
+                throw options.wrong(
+                        "'" + name + "' is false, but collations and infinite dates are always kept",
+                        "Remove the option.");
+            }
+        }
         Map<String, String> config = new HashMap<>();
         config.put("database.dbname", options.get(DatabaseOptions.DATABASE));
         config.put(TablePattern.SETTING, table);
@@ -80,6 +80,7 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
         config.put(
                 "database.initial.statements",
                 "SELECT set_config(name, 'off', false) FROM pg_settings WHERE name IN ('enable_sort', 'jit')");
+        config.put(PostgresSessions.SETTING, PostgresSessions.class.getName());
         config.put("include.unknown.datatypes", "true");
         config.put(DatabaseOptions.CONVERTER + ".type", PostgresValues.class.getName());
         return DatabaseOptions.read(options, PORT, config);
@@ -95,10 +96,7 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
         if (!String.valueOf(url.getScheme()).matches("postgres(ql)?")) {
             return Optional.empty();
         }
-        Map<String, String> options = DatabaseUrl.options(url, identifier(), PORT.defaultValue(), parameters);
-        options.put(COLLATIONS.key(), "true");
-        options.put(INFINITY.key(), "true");
-        return Optional.of(options);
+        return Optional.of(DatabaseUrl.options(url, identifier(), PORT.defaultValue(), parameters));
     }
 
     private static boolean isGiven(TableOptions options, String... keys) {

@@ -94,7 +94,6 @@ final class PostgresCopy implements AutoCloseable {
      *
      * @param source their table in the database
      * @param lacking the requested columns that some of them do not have
-     * @param places see {@link StreamTable#places}
      * @param lastKey in SQL; null if no copy can resume after it
      * @param isLast whether all tables have been read
      */
@@ -102,7 +101,7 @@ final class PostgresCopy implements AutoCloseable {
             String source,
             List<FeedEvent> events,
             Set<String> lacking,
-            Map<String, Integer> places,
+
             @Nullable List<String> lastKey,
             boolean isLast) {}
 
@@ -183,10 +182,7 @@ final class PostgresCopy implements AutoCloseable {
         String expression = Publication.quoted(name);
         int oid = (int) column.number("atttypid");
         int modifier = (int) column.number("atttypmod");
-        BinaryValues.Decoder decoder = BinaryValues.decoder(
-                column.is("is_enum") ? Oid.TEXT : oid,
-                modifier,
-                request.inspection().infinite());
+        BinaryValues.Decoder decoder = BinaryValues.decoder(column.is("is_enum") ? Oid.TEXT : oid, modifier);
         if (decoder == null || !hasUsualModes()) {
             logValues = logValues == null ? new LogValues(config, debezium, database) : logValues;
             decoder = logValues.decoder(table, name, oid, modifier, request.inspection());

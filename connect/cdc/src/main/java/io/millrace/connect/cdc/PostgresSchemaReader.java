@@ -29,6 +29,7 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
     static final String BEGIN = """
             BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL jit = off; SET LOCAL IntervalStyle = postgres;
             SET LOCAL TimeZone = 'UTC'; SET LOCAL extra_float_digits = 3; SET LOCAL bytea_output = hex; SET LOCAL standard_conforming_strings = on;
+            SET LOCAL quote_all_identifiers = off;
             SELECT set_config('search_path', concat_ws(', ', 'public', string_agg(extnamespace::regnamespace::text, ', ')), true)
             FROM pg_extension WHERE extnamespace <> 'pg_catalog'::regnamespace AND extnamespace NOT IN (SELECT n.oid FROM %s)""".formatted(RELATIONS);
 
@@ -73,7 +74,7 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
 
     private static final String SERVER = """
             SELECT current_setting('server_version_num') AS version, has_database_privilege(current_database(), 'CREATE') AS can_create,
-              'a' < 'B' OR EXISTS (SELECT FROM pg_collation WHERE NOT collisdeterministic) AS is_linguistic, EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = ?) AS has_slot,
+              EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = ?) AS has_slot,
               current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots) AS max_replication_slots,
               current_setting('max_wal_senders')::int - (SELECT count(*) FROM pg_stat_replication) AS max_wal_senders,
               current_setting('max_replication_slots') AS all_max_replication_slots, current_setting('max_wal_senders') AS all_max_wal_senders""";
@@ -83,12 +84,11 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
     private final PostgresCatalog catalog;
     private final CatalogConnection connection;
     private final Map<String, String> config;
-    private final boolean importsCollations;
+
     private Map<String, String> announced = Map.of();
     private String announcedVersion = "";
 
-    PostgresSchemaReader(PostgresCatalog catalog, Map<String, String> given, boolean importsCollations) {
-        this.importsCollations = importsCollations;
+    PostgresSchemaReader(PostgresCatalog catalog, Map<String, String> given) {
         this.catalog = catalog;
         this.connection = catalog.connection();
         this.config = new HashMap<>(given);
@@ -113,8 +113,7 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
     @Override
     public ForeignSchema describe(Map<String, String> schemas) throws SQLException {
         connection.execute(BEGIN);
-        PostgresTypes types = new PostgresTypes(
-                connection, schemas, importsCollations ? PostgresCollations.read(connection) : PostgresCollations.NONE);
+        PostgresTypes types = new PostgresTypes(connection, schemas, PostgresCollations.read(connection));
         Map<String, List<Row>> columns =
                 connection.rows(COLUMNS).stream().collect(Collectors.groupingBy(row -> row.text("oid")));
         List<Row> all = connection.rows(TABLES);
@@ -240,13 +239,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
     }
 
     @Override
-    public List<Finding> differences() throws SQLException {
-        return !importsCollations && server().is("is_linguistic")
-                ? List.of(Finding.inDatabase(
-                        "the database compares text by its collations, and this project by code point",
-                        "Comparisons give the answers of COLLATE \"C\". To import the collations, give the server the option '"
-                                + PostgresConnector.COLLATIONS.key() + "' = 'true'."))
-                : List.of();
+    public List<Finding> differences() {
+        return List.of();
     }
 
     @Override

@@ -23,6 +23,12 @@ final class PostgresTables {
     /** From this version on, a publication refuses updates if the replica identity has a generated column that it leaves out. */
     private static final long VERSION_18 = 180_000;
 
+    private static final int MONEY_PLACES = 2;
+
+    /** Types of the kind {@code OTHER} whose text does not depend on a session. */
+    private static final Set<String> WITH_ONE_TEXT =
+            Set.of("inet", "cidr", "macaddr", "macaddr8", "tsvector", "ltree", "hstore", "name", "char");
+
     static final String RELATIONS = """
             SELECT c.oid, n.nspname || '.' || c.relname AS name, c.relkind,
                    CASE WHEN c.relispartition THEN array_to_string(ARRAY(
@@ -56,7 +62,7 @@ final class PostgresTables {
      */
     private static final String COLUMNS = """
             SELECT a.attname, a.attnum, format_type(a.atttypid, a.atttypmod) AS type, a.attgenerated <> '' AS is_generated,
-                   e.typname AS element, e.typtype = 'e' AS is_enum,
+                   scale(0::money::numeric) AS money_places, e.typname AS element, e.typtype = 'e' AS is_enum,
               b.typname, b.typcategory, t.typtype = 'd' AS is_domain, c.relfilenode, a.xmin,
                    CASE WHEN a.atttypid >= 16384 THEN (
                        WITH RECURSIVE used (oid) AS (
@@ -101,8 +107,7 @@ final class PostgresTables {
             Map<String, String> partitions,
             List<Row> columns,
             RowIdentity rowIdentity,
-            boolean breaksWrites,
-            InfiniteValues infinite) {
+            boolean breaksWrites) {
         String oid() {
             return root.text("oid");
         }
@@ -185,7 +190,7 @@ final class PostgresTables {
                 partitions.put(child.text("relfilenode"), child.text("sql_name"));
             }
         }
-        tables.add(new Table(root, partitions, columns, rowIdentity(root), breaksWrites, selection.infinite()));
+        tables.add(new Table(root, partitions, columns, rowIdentity(root), breaksWrites));
     }
 
     private RowIdentity rowIdentity(Row root) throws SQLException {
@@ -341,13 +346,17 @@ final class PostgresTables {
             unreadable = Finding.inDeclaration(
                     "column " + name + " of " + table.name() + " is generated, and PostgreSQL leaves it out of its log",
                     "Compute it in the declaration instead: " + name + " AS <its expression>.");
+        } else if (row.text("element").equals("money") && row.number("money_places") != MONEY_PLACES) {
+            unreadable = Finding.inDatabase(
+                    "column " + name + " of " + table.name() + " is money, which has " + row.text("money_places")
+                            + " decimal places under the database's lc_monetary, and 2 in Millrace",
+                    "Run: ALTER TABLE " + table.sqlName() + " ALTER " + Publication.quoted(name) + " TYPE numeric;");
         } else if (published != null && !published.contains(name)) {
             unreadable = Finding.inDatabase(
                     "the publication leaves out column " + name + " of " + table.name(),
                     "Publish all columns: ALTER PUBLICATION ... SET TABLE " + table.sqlName() + ";");
         }
-        boolean hasWords = table.infinite() == InfiniteValues.WORDS
-                && Set.of("date", "timestamp", "timestamptz").contains(row.text("element"));
+        boolean hasWords = Set.of("date", "timestamp", "timestamptz").contains(row.text("element"));
         // Widening an integer or a varchar changes no value, unless it rewrites the table.
         boolean isWidened = Set.of("int2", "int4", "int8", "text", "varchar").contains(base);
         String signature = row.text("attnum") + " " + kind + (isWidened ? "" : " " + row.text("type"))
@@ -365,8 +374,19 @@ final class PostgresTables {
                 signature,
                 storage,
                 isAsBefore && kind != Kind.PRINTED && !hasWords,
+                mayHaveBeenMisread(row),
                 unreadable,
                 comparison(row));
+    }
+
+    /** Its text depends on the session's settings, it can have bounds or be left out of an update, or its scale is negative. */
+    private static boolean mayHaveBeenMisread(Row column) {
+        return switch (kind(column)) {
+            case ARRAY, BINARY -> true;
+            case OTHER -> !column.is("is_enum") && !WITH_ONE_TEXT.contains(column.text("typname"));
+            case FRACTION -> !column.text("typname").equals("numeric");
+            default -> column.text("type").contains(",-");
+        };
     }
 
     private static TextType.@Nullable Family comparison(Row column) {

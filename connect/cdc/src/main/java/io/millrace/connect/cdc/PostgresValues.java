@@ -7,6 +7,7 @@ import io.debezium.connector.postgresql.UnchangedToastedReplicationMessageColumn
 import io.debezium.data.SpecialValueDecimal;
 import io.debezium.spi.converter.CustomConverter;
 import io.debezium.spi.converter.RelationalColumn;
+import io.millrace.data.InfiniteTime;
 import java.math.BigDecimal;
 import java.sql.Types;
 import java.time.LocalDate;
@@ -62,13 +63,11 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
             "point",
             "box",
             "lseg",
-            "path",
-            "polygon",
             "circle",
-            "line",
-            "geometry",
-            "geography",
-            "sparsevec");
+            "line");
+
+    /** Debezium makes structures of these, which have no place for the mark of a large value that an update has left out. */
+    static final Set<String> LARGE_STRUCTURES = Set.of("path", "polygon", "geometry", "geography", "sparsevec");
 
     private static final Set<String> VECTORS = Set.of("vector", "halfvec");
 
@@ -84,7 +83,8 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
         String type =
                 column.typeName().replaceAll("^.*\\.|\"", ""); // it has its schema if that is not on the search path
         int jdbcType = column.jdbcType();
-        if (printed.getOrDefault(column.dataCollection(), Set.of()).contains(column.name())) {
+        if (printed.getOrDefault(column.dataCollection(), Set.of()).contains(column.name())
+                || LARGE_STRUCTURES.contains(type)) {
             registration.register(SchemaBuilder.string().optional(), PrintedValues::text);
         } else if (jdbcType == Types.DATE) {
             registration.register(
@@ -130,7 +130,8 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
 
     private static boolean hasPrecision(RelationalColumn column) {
         int precision = column.length().orElse(0);
-        return precision > 0 && precision <= MAX_PRECISION;
+        // The driver takes a negative scale for a very large one.
+        return precision > 0 && precision <= MAX_PRECISION && column.scale().orElse(0) <= MAX_PRECISION;
     }
 
     /** Debezium spells NaN and infinity in a way that no DOUBLE takes. */
@@ -162,21 +163,25 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
 
     private static String date(int year, int month, int day) {
         if (year > LAST_YEAR || year < FIRST_YEAR) {
-            return InfiniteValues.WORDS.text(year > 0, "date");
+            return infinity(year > 0);
         }
         return LocalDate.of(year, month, day).toString();
     }
 
-    /** A value in PostgreSQL's text form, as the feed's topic has it. */
-    static JsonNode json(String type, @Nullable String text, InfiniteValues infinite) {
+    static String infinity(boolean isPositive) {
+        return (isPositive ? InfiniteTime.POSITIVE : InfiniteTime.NEGATIVE).text();
+    }
+
+    /** A value in PostgreSQL's text form, as the feed's topic has it. An array that does not start at 1 stays text, with its bounds. */
+    static JsonNode json(String type, @Nullable String text) {
         if (text == null) {
             return NODES.nullNode();
         } else if (text.equals(ChangeRecords.UNAVAILABLE)) {
             return NODES.textNode(text);
         } else if (VECTORS.contains(type)) {
-            return new ArrayText("float4", text.replace('[', '{').replace(']', '}'), infinite).parse();
-        } else if (type.startsWith("_") && text.endsWith("}")) {
-            return new ArrayText(type.substring(1), text, infinite).parse();
+            return new ArrayText("float4", text.replace('[', '{').replace(']', '}')).parse();
+        } else if (type.startsWith("_") && text.startsWith("{")) {
+            return new ArrayText(type.substring(1), text).parse();
         }
         return switch (type) {
             case "bool" -> NODES.booleanNode(text.startsWith("t"));
@@ -187,15 +192,15 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
                 text.startsWith("\\x")
                         ? NODES.binaryNode(HexFormat.of().parseHex(text, 2, text.length()))
                         : NODES.textNode(text);
-            case "date", "timestamp", "timestamptz" -> NODES.textNode(moment(type, text, infinite));
+            case "date", "timestamp", "timestamptz" -> NODES.textNode(moment(type, text));
             default -> NODES.textNode(text);
         };
     }
 
     /** An element of an array, in the form that a column of its type has. */
-    private static String moment(String type, String text, InfiniteValues infinite) {
+    private static String moment(String type, String text) {
         if (text.endsWith("infinity")) {
-            return infinite.text(!text.startsWith("-"), type);
+            return text;
         }
         String iso = type.equals("date") ? text : text.replaceFirst(" ", "T");
         Matcher zoned = ZONED.matcher(iso);
@@ -206,20 +211,19 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
                 : iso;
     }
 
-    /** Parses an array as the server prints it: {@code {{1,NULL},{"a b","\"c\""}}}, possibly after bounds such as {@code [0:1]=}. */
+    /** Parses an array as the server prints it: {@code {{1,NULL},{"a b","\"c\""}}}. */
     private static final class ArrayText {
         private final String elementType;
         private final String text;
         private final char delimiter;
-        private final InfiniteValues infinite;
+
         private int position;
 
-        ArrayText(String elementType, String text, InfiniteValues infinite) {
-            this.infinite = infinite;
+        ArrayText(String elementType, String text) {
+
             this.elementType = elementType;
             this.text = text;
             this.delimiter = elementType.equals("box") ? ';' : ',';
-            this.position = text.indexOf('{');
         }
 
         ArrayNode parse() {
@@ -242,7 +246,7 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
                     position++;
                 }
                 String bare = text.substring(start, position);
-                return json(elementType, bare.equals("NULL") ? null : bare, infinite);
+                return json(elementType, bare.equals("NULL") ? null : bare);
             }
             StringBuilder value = new StringBuilder();
             for (position++; text.charAt(position) != '"'; position++) {
@@ -252,7 +256,7 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
                 value.append(text.charAt(position));
             }
             position++;
-            return json(elementType, value.toString(), infinite);
+            return json(elementType, value.toString());
         }
     }
 }

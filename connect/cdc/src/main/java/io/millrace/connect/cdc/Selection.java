@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param printed those that are declared with a type that asks for {@link PrintedValues}; null in what earlier releases stored
  * @param copies whether the rows that exist are read, and not only changes
  * @param follows whether changes are read after the copy
- * @param infinite null in what earlier releases stored
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record Selection(
@@ -38,14 +37,12 @@ record Selection(
         Set<String> numbers,
         Set<String> printed,
         boolean copies,
-        boolean follows,
-        InfiniteValues infinite) {
+        boolean follows) {
     /** The values of Debezium's {@code snapshot.mode} that read the existing rows. */
     private static final Set<String> COPYING_MODES = Set.of("always", "initial", "initial_only", "when_needed");
 
     Selection {
         printed = Objects.requireNonNullElse(printed, Set.of());
-        infinite = Objects.requireNonNullElse(infinite, InfiniteValues.BOUNDS);
     }
 
     /** See {@link KeylessRows}. */
@@ -92,12 +89,7 @@ record Selection(
                 numbers,
                 printed,
                 COPYING_MODES.contains(mode),
-                !mode.equals("initial_only"),
-                tables.stream()
-                                .anyMatch(table ->
-                                        Boolean.parseBoolean(table.options().get(PostgresConnector.INFINITY.key())))
-                        ? InfiniteValues.WORDS
-                        : InfiniteValues.BOUNDS);
+                !mode.equals("initial_only"));
     }
 
     /** The settings that make Debezium read exactly these tables. */

@@ -57,6 +57,7 @@ record SourceTable(
      * @param signature changes when rows that were read before no longer have the column's values
      * @param storage null if the log tells of the statements that rewrite its values
      * @param isAsInEarlierReleases whether releases that stored no signatures wrote its values in the same form
+     * @param mayHaveBeenMisread whether releases before {@link CopiedSchema#REVISION} 1 could write wrong values for it
      * @param unreadable why a pipeline must not read it; null if it may
      * @param comparison the family of its values or elements if they look like text, and compare differently
      */
@@ -67,6 +68,7 @@ record SourceTable(
             String signature,
             @Nullable ColumnStorage storage,
             boolean isAsInEarlierReleases,
+            boolean mayHaveBeenMisread,
             @Nullable Finding unreadable,
             TextType.@Nullable Family comparison) {
         Column(
@@ -77,7 +79,7 @@ record SourceTable(
                 @Nullable ColumnStorage storage,
                 boolean isAsInEarlierReleases,
                 @Nullable Finding unreadable) {
-            this(name, type, kind, signature, storage, isAsInEarlierReleases, unreadable, null);
+            this(name, type, kind, signature, storage, isAsInEarlierReleases, false, unreadable, null);
         }
     }
 

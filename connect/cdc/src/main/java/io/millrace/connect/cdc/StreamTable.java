@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -76,7 +75,6 @@ final class StreamTable {
 
     /**
      * @param id see {@link FeedStream#open}
-     * @param places null in what earlier releases stored
      * @param kept see {@link StreamTable#kept}
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -89,10 +87,10 @@ final class StreamTable {
             @Nullable Former former,
             boolean hasOutdatedKeys,
             @Nullable String gap,
-            @Nullable Map<String, Integer> places,
+
             @Nullable Set<String> kept) {
         static Stored ofNew(String id, Selection selection) {
-            return new Stored(id, selection, Phase.WAITING, null, null, null, false, null, null, null);
+            return new Stored(id, selection, Phase.WAITING, null, null, null, false, null, null);
         }
 
         StoredColumns columns(List<String> needed) {
@@ -129,9 +127,6 @@ final class StreamTable {
     @Nullable
     String gap;
 
-    /** For the {@link #freeScales}, the most decimal places that a value has had since the last copy began. */
-    Map<String, Integer> places;
-
     /** The columns that its rows are written with; null for all. They only grow, so that no reader loses one, and only before a copy. */
     private @Nullable Set<String> kept;
 
@@ -143,9 +138,6 @@ final class StreamTable {
     // Run state.
     List<TableReader> readers = List.of();
     final LargeRows largeRows = new LargeRows(this);
-
-    /** See {@link Conversions#withFreeScale}. */
-    List<String> freeScales = List.of();
 
     /** The last one that found nothing wrong. */
     @Nullable
@@ -222,7 +214,7 @@ final class StreamTable {
         this.former = stored.former();
         this.hasOutdatedKeys = stored.hasOutdatedKeys();
         this.gap = stored.gap();
-        this.places = Objects.requireNonNullElse(stored.places(), Map.of());
+
         this.keyless = selection.hasNoKey() ? new KeylessRows(this) : null;
         this.mayBeSkipped = phase != Phase.CURRENT;
         keep(stored.kept());
@@ -230,7 +222,7 @@ final class StreamTable {
 
     Stored stored() {
         Phase resumed = isPartial && phase == Phase.CURRENT ? Phase.CATCHING_UP : phase;
-        return new Stored(id, selection, resumed, schema, copy, former, hasOutdatedKeys, gap, places, kept);
+        return new Stored(id, selection, resumed, schema, copy, former, hasOutdatedKeys, gap, kept);
     }
 
     /** For messages. */
@@ -282,19 +274,6 @@ final class StreamTable {
         return inspection == null
                 || inspection.tables().stream()
                         .anyMatch(source -> source.column(name).isPresent());
-    }
-
-    void countPlaces(ObjectNode row) {
-        for (String column : freeScales) {
-            countPlaces(column, Conversions.places(row.path(column)));
-        }
-    }
-
-    void countPlaces(String column, int count) {
-        if (count > places.getOrDefault(column, 0)) {
-            places = new TreeMap<>(places);
-            places.put(column, count);
-        }
     }
 
     /** The headers that its events get at present, besides those that name their table. */
@@ -393,7 +372,7 @@ final class StreamTable {
         setBackfill(null);
         if (next == Phase.WAITING) {
             restarts++;
-            places = Map.of();
+
             release();
             committed.clear();
             clearOpen();

@@ -177,9 +177,8 @@ final class TableChecks {
         }
         List<TableReader> served = new ArrayList<>();
         for (TableReader reader : table.readers) {
-            List<Finding> own = findings.isEmpty()
-                    ? DeclaredColumns.check(reader.reader().tableAsRead(), now.tables(), table.schema)
-                    : findings;
+            List<Finding> own =
+                    findings.isEmpty() ? checkDeclaration(table, reader.reader().tableAsRead(), now) : findings;
             if (own.isEmpty() && table.gap != null) {
                 own = List.of(missedChanges(table, table.gap));
             }
@@ -194,7 +193,7 @@ final class TableChecks {
         table.gap = hasToldGap ? null : table.gap;
         table.hasJoined |= hasToldGap; // or it would be told again
         table.readers = served;
-        table.freeScales = Conversions.withFreeScale(now.tables());
+
         boolean isUnread = served.isEmpty() && !hasToldGap;
         if (!now.findings().isEmpty() || (isUnread && (!table.hasJoined || now.gap() != null || isUnneeded(table)))) {
             leave(table);
@@ -205,17 +204,25 @@ final class TableChecks {
         return findings.isEmpty();
     }
 
-    private void warn(StreamTable table, TableReader reader, Inspection now) throws SQLException {
+    private List<Finding> checkDeclaration(StreamTable table, TableDefinition read, Inspection now)
+            throws SQLException {
+        List<Finding> findings = new ArrayList<>(DeclaredColumns.check(read, now.tables(), table.schema));
+        findings.addAll(new Conversions(read, now.tables()).narrowed);
+        findings.addAll(catalog.checkDeclaration(read, now));
+        return findings;
+    }
+
+    private void warn(StreamTable table, TableReader reader, Inspection now) {
         TableDefinition read = reader.reader().tableAsRead();
-        Conversions conversions = new Conversions(read, now.tables(), table.places);
-        List<Finding> warnings = new ArrayList<>(catalog.warnings(read, now));
-        warnings.addAll(conversions.rounded);
+        Conversions conversions = new Conversions(read, now.tables());
+        List<Finding> warnings = new ArrayList<>(catalog.warnings());
+
         Optional.ofNullable(table.backfillFailure).ifPresent(warnings::add);
         Optional.ofNullable(table.earlyValues()).ifPresent(warnings::add);
         Optional.ofNullable(state.lag.warning()).ifPresent(warnings::add);
         reader.reader().warn(warnings.isEmpty() ? null : Finding.error(warnings, read.name()));
         reader.reader()
-                .setCaveats(Stream.concat(conversions.rounded.stream(), conversions.reinterpreted.stream())
+                .setCaveats(conversions.reinterpreted.stream()
                         .map(Finding::sentences)
                         .toList());
         Stream.concat(conversions.reinterpreted.stream(), conversions.coarsened.stream())

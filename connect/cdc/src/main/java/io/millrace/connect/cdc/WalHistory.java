@@ -31,8 +31,8 @@ final class WalHistory {
     /** Decoding starts at the oldest transaction that was open, which can be gigabytes back. */
     private static final Duration DECODING_TIMEOUT = Duration.ofMinutes(30);
 
-    /** SQL states of failures that pass: the connection, a shutdown, a slot in use. */
-    private static final String TRANSIENT = "08.*|57P.*|55006";
+    /** SQL states of failures that pass: the connection, a lack of resources, a shutdown, a timeout, a slot in use. */
+    private static final String TRANSIENT = "08.*|53.*|57.*|55006|55P03";
 
     private static final String POSITIONS = """
             SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0' AS written,

@@ -79,7 +79,7 @@ final class BlindConnector extends DatabaseConnector {
                                 .toList(),
                         table.rowIdentity()))
                 .toList();
-        return new Inspection(tables, found.findings(), found.gap(), found.hasNumericIntervals(), found.infinite());
+        return new Inspection(tables, found.findings(), found.gap(), found.hasNumericIntervals());
     }
 
     private static Column withoutStorage(Column column) {

@@ -6,6 +6,7 @@ import io.millrace.testkit.Await;
 import io.millrace.testkit.MariaDbServer;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,18 +18,31 @@ class MariaDbCdcTest extends BinaryLogCases {
     }
 
     @Test
-    void aCascadeIsAProblemUnlessItIsAcceptedAndAUuidKeepsItsLastByte() throws Exception {
+    void aCascadeIsRefusedUnlessItIsAcceptedAndAUuidKeepsItsLastByte() throws Exception {
         String token = "5f0c2b9e-7a41-4c3d-9b1e-2d6f8a4c1100";
         database.execute(
                 "CREATE TABLE orders (id INT PRIMARY KEY); CREATE TABLE items (id INT PRIMARY KEY, token UUID, order_id INT,"
                         + " FOREIGN KEY (order_id) REFERENCES orders (id) ON DELETE CASCADE); INSERT INTO items VALUES (1, '"
                         + token + "', NULL)");
         try (DeclaredTable items = declare("items", "id INT, token STRING", Map.of());
-                DeclaredTable accepted = declare("items", "id INT", Map.of("scan.cascades.ignore", "true"))) {
-            items.awaitProblem(problem -> problem != null && problem.message().contains("ON DELETE CASCADE"));
+                DeclaredTable accepted =
+                        declare("items", "id INT, token STRING", Map.of("scan.cascades.ignore", "true"))) {
+            assertThat(items.awaitRefusal()).contains("ON DELETE CASCADE");
             accepted.awaitProblem(problem -> problem == null);
             database.execute("INSERT INTO items VALUES (2, '" + token + "', NULL)");
-            items.await("1, " + token, "2, " + token);
+            accepted.await("1, " + token, "2, " + token);
+        }
+    }
+
+    @Test
+    void aCopyDoesNotDependOnTheServersModeOrLimit() throws Exception {
+        database.execute(
+                "CREATE TABLE codes (id INT PRIMARY KEY, code CHAR(5)); INSERT INTO codes SELECT seq, 'a' FROM seq_1_to_700;"
+                        + " SET GLOBAL sql_mode = 'PAD_CHAR_TO_FULL_LENGTH,ANSI_QUOTES', GLOBAL sql_select_limit = 600");
+        try (DeclaredTable codes = declare("codes", "id INT, code STRING", Map.of())) {
+            codes.await(IntStream.rangeClosed(1, 700).mapToObj(id -> id + ", a").toArray(String[]::new));
+        } finally {
+            database.execute("SET GLOBAL sql_mode = DEFAULT, GLOBAL sql_select_limit = DEFAULT");
         }
     }
 

@@ -447,13 +447,12 @@ class PostgresCdcTest {
         String values = """
                 'infinity', '0044-03-15 BC', '24:00', '-infinity', 'infinity', '2024-05-01 10:00+02', '1 day 2 hours', '{{1,2},{3,NULL}}',
                 ARRAY['a,b', 'NULL', '"'], '{1 day}', (1, 'x'), 'NaN')""";
-        String row =
-                ", 9999-12-31, -0043-03-15, 24:00:00, 0001-01-01T00:00, 9999-12-31T23:59:59.999999, 2024-05-01T08:00,"
-                        + " P0Y0M1DT2H0M0S, [[1,2],[3,null]], [\"a,b\",\"NULL\",\"\\\"\"], [\"1 day\"], (1,x)";
+        String row = ", +100000-07-01, -0043-03-15, 24:00:00, -4750-07-01T00:00, +100000-07-01T00:00, 2024-05-01T08:00,"
+                + " P0Y0M1DT2H0M0S, [[1,2],[3,null]], [\"a,b\",\"NULL\",\"\\\"\"], [\"1 day\"], (1,x)";
         postgres.execute("INSERT INTO edge_1 VALUES (1, " + values);
         try (DeclaredTable edge = declare(
                 "edge",
-                "id INT, d DATE, `old` DATE, t STRING, ts TIMESTAMP(6), tz TIMESTAMP_LTZ(6), utc TIMESTAMP(0), span STRING, grid STRING,"
+                "id INT, d DATE, `old` DATE, t STRING, ts TIMESTAMP(6), tz TIMESTAMP_LTZ(6), utc TIMESTAMP(6), span STRING, grid STRING,"
                         + " words STRING, spans STRING, p STRING",
                 Map.of("table-name", "edge_1|edge_2"))) {
             edge.await(1 + row);

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -115,7 +116,14 @@ class PostgresCopyTest {
 
     @BeforeAll
     static void start() throws Exception {
-        postgres = PostgresServer.start("wal_level=logical", "timezone=Asia/Kathmandu");
+        postgres = PostgresServer.start(
+                "wal_level=logical",
+                "timezone=Asia/Kathmandu",
+                "extra_float_digits=-3",
+                "bytea_output=escape",
+                "IntervalStyle=sql_standard",
+                "DateStyle=German",
+                "quote_all_identifiers=on");
         broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
         execute("""
                 CREATE EXTENSION hstore; CREATE EXTENSION citext; CREATE EXTENSION ltree; CREATE SCHEMA other;
@@ -289,6 +297,75 @@ class PostgresCopyTest {
                     "UPDATE letters SET body = repeat('a', 9000) WHERE id = 1; UPDATE letters SET n = 1;"
                             + " UPDATE letters SET body = repeat('b', 9000) WHERE id = 2; ALTER TABLE letters ADD more int; UPDATE letters SET n = 2");
             letters.await("1, 2, " + "a".repeat(9000), "2, 2, " + "b".repeat(9000), "3, 2, " + "3".repeat(9000));
+        }
+    }
+
+    @Test
+    void valuesDoNotDependOnTheSettingsOfTheServer() throws Exception {
+        String insert = "INSERT INTO loans VALUES (%d, 52.520008, '30 days', '[2026-01-01 10:00Z,)', '{abc}')";
+        execute(
+                "CREATE TABLE loans (id int PRIMARY KEY, latitude real, term interval, during tstzrange, scans bytea[]); "
+                        + insert.formatted(1));
+        String row = ", 52.520008, P0Y0M30DT0H0M0S, [\"2026-01-01 10:00:00+00\",), [\"YWJj\"]";
+        try (DeclaredTable loans = declare(
+                "loans", "id INT, latitude FLOAT, term STRING, during STRING, scans STRING", options("loans"))) {
+            loans.await(1 + row);
+            execute(insert.formatted(2));
+            loans.await(1 + row, 2 + row);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            polygon | string_agg(concat(sin(n), ',', cos(n)), ',')
+            path    | string_agg(concat(sin(n), ',', cos(n)), ',')
+            varbit  | string_agg(n::bit(32)::text, '')
+            numeric | string_agg((n * n)::text, '')
+            hstore  | string_agg(concat(n, '=>', n), ',')
+            """)
+    void anUnchangedLargeValueStays(String type, String text) throws Exception {
+        String table = "large_" + type;
+        execute("CREATE TABLE %1$s (id int PRIMARY KEY, n int, v %2$s); ALTER TABLE %1$s ALTER v SET STORAGE EXTERNAL;"
+                        .formatted(table, type)
+                + " INSERT INTO %s SELECT 1, 0, (%s)::%s FROM generate_series(1, 900) n".formatted(table, text, type));
+        try (DeclaredTable large = declare(table, "id INT, n INT, v STRING", options(table))) {
+            Await.until("the row is copied", () -> !large.history().isEmpty());
+            String value = large.history().get(0).substring("1, 0, ".length());
+            assertThat(value).hasSizeGreaterThan(2_000);
+            execute("UPDATE " + table + " SET n = 1");
+            large.await("1, 1, " + value);
+            execute("UPDATE " + table + " SET id = 2"); // now it has to be read from the table
+            Await.until(
+                    "the key has changed",
+                    () -> large.history().get(large.history().size() - 1).startsWith("2, 1, "));
+            assertThat(large.history().get(large.history().size() - 1)).hasSizeGreaterThan(2_000);
+        }
+    }
+
+    @Test
+    void aValueThatItsTypeWouldChangeIsNotRead() throws Exception {
+        execute("""
+                CREATE TABLE exact (id int PRIMARY KEY, months int[], wei numeric, t time, rate numeric(6, 4));
+                INSERT INTO exact VALUES (1, NULL, 1.50000, '10:00:00.12'), (2, '[3:3]={5}', 0, NULL), (3, NULL, 4e-19, NULL), (4, NULL, 0, '10:00:00.1234')""");
+        try (DeclaredTable exact =
+                        declare("exact", "id INT, months ARRAY<INT>, wei DECIMAL(9, 2), t TIME(3)", options("exact"));
+                DeclaredTable texts = declare("exact", "id INT, months STRING", options("exact"));
+                DeclaredTable narrowed = declare("exact", "id INT, rate DECIMAL(4, 2)", options("exact"))) {
+            execute("INSERT INTO exact VALUES (5, NULL, 2)");
+            exact.await("1, null, 1.50, 36000120", "5, null, 2.00, null");
+            texts.await("1, null", "2, [3:3]={5}", "3, null", "4, null", "5, null");
+            assertThat(narrowed.awaitRefusal()).contains("would be rounded", "with 4 places");
+        }
+    }
+
+    @Test
+    void aNegativeScaleIsRead() throws Exception {
+        Assumptions.assumeTrue(Integer.parseInt(postgres.execute("SHOW server_version_num")) >= 150_000);
+        execute("CREATE TABLE hundreds (id int PRIMARY KEY, n numeric(5, -2)); INSERT INTO hundreds VALUES (1, 1234)");
+        try (DeclaredTable hundreds = declare("hundreds", "id INT, n DECIMAL(7, 0)", options("hundreds"))) {
+            hundreds.await("1, 1200");
+            execute("INSERT INTO hundreds VALUES (2, -5678)");
+            hundreds.await("1, 1200", "2, -5700");
         }
     }
 

@@ -15,17 +15,8 @@ class PostgresTablesTest {
     /** {@link TableChecks} looks again if it finds no table. */
     @Test
     void aTableThatIsSwappedBetweenTwoQueriesIsNotFoundUnderItsNewName() throws Exception {
-        Selection selection = new Selection(
-                "public\\.t",
-                "",
-                "t",
-                List.of("id"),
-                Set.of("id"),
-                Set.of(),
-                Set.of(),
-                true,
-                true,
-                InfiniteValues.BOUNDS);
+        Selection selection =
+                new Selection("public\\.t", "", "t", List.of("id"), Set.of("id"), Set.of(), Set.of(), true, true);
         try (PostgresServer postgres = PostgresServer.start();
                 Connection opened = DriverManager.getConnection(postgres.jdbcUrl(), PostgresServer.USER, "any")) {
             CatalogConnection connection = new CatalogConnection(opened);

@@ -3,6 +3,7 @@ package io.millrace.connect.cdc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.base.Json;
 import io.millrace.connect.feed.FeedStream;
 import io.millrace.connect.kafka.StoredColumns;
 import java.util.List;
@@ -41,18 +42,17 @@ class StreamStateTest {
                                         Set.of("id"),
                                         Set.of(),
                                         true,
-                                        true,
-                                        InfiniteValues.BOUNDS),
+                                        true),
                                 StreamTable.Phase.COPYING,
                                 new CopiedSchema(
                                         Map.of("public.orders", "16384/16402"),
                                         Set.of(),
                                         Map.of("id", "5f0c2b9e"),
-                                        null),
+                                        null,
+                                        0),
                                 new StreamTable.Copy("0:0", Map.of("public.orders", List.of("'4711'")), true, 0),
                                 new StreamTable.Former(Map.of("slot.name", "millrace_orders"), Map.of("lsn", 7L)),
                                 false,
-                                null,
                                 null,
                                 null)));
     }
@@ -77,6 +77,34 @@ class StreamStateTest {
                         .values())
                 .extracting(table -> table.columns(List.of("id", "note")))
                 .containsExactly(new StoredColumns(List.of("note"), true, true));
+    }
+
+    @Test
+    void columnsThatMayHaveBeenMisreadAreCopiedAgainOnce() throws Exception {
+        List<SourceTable> now = List.of(new SourceTable(
+                "public.orders",
+                "orders",
+                "16384/16402",
+                Map.of(),
+                List.of(
+                        new SourceTable.Column(
+                                "id", "integer", SourceTable.Kind.INTEGER, "1", null, true, false, null, null),
+                        new SourceTable.Column(
+                                "weight", "real", SourceTable.Kind.FRACTION, "2", null, true, true, null, null)),
+                SourceTable.RowIdentity.DECLARED_KEY));
+        CopiedSchema copied = CopiedSchema.of(now);
+        String earlier = TABLES.replace("{\"id\":\"5f0c2b9e\"}", Json.mapper().writeValueAsString(copied.columns()))
+                .replace("\"gap\":null", "\"gap\":null,\"places\":{\"weight\":3}")
+                .replace("\"follows\":true", "\"follows\":true,\"infinite\":\"WORDS\"");
+        CopiedSchema stored = StreamState.tablesOf(new FeedStream.Stored(null, earlier))
+                .tables()
+                .get("millrace.feed.orders")
+                .schema();
+
+        assertThat(stored.update(now, null).schema().lacking(List.of("id", "weight")))
+                .containsExactly("weight");
+        assertThat(copied.update(now, null).schema().lacking(List.of("id", "weight")))
+                .isEmpty();
     }
 
     @Test

@@ -35,6 +35,9 @@ interface Dialect {
     /** Makes a new connection ready for reading much at a leisurely pace. */
     void prepareToRead(Connection connection) throws SQLException;
 
+    /** Starts a transaction in which values do not depend on the settings of the server or the user. */
+    void beginRead(Connection connection) throws SQLException;
+
     /** Makes a new connection ready for writing; a value that does not fit must be refused, not cut. Returns the largest statement in bytes. */
     long prepareToWrite(Connection connection) throws SQLException;
 

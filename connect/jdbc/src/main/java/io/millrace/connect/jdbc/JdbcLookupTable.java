@@ -54,7 +54,11 @@ final class JdbcLookupTable implements LookupTable {
                     used = database.connect();
                     database.dialect().prepareToRead(used);
                 }
+                database.dialect().beginRead(used);
                 List<Collection<RowData>> found = known.find(used, keys);
+                if (!used.getAutoCommit()) {
+                    used.commit();
+                }
                 idle.push(used);
                 patience.answered();
                 return found;

@@ -1,5 +1,6 @@
 package io.millrace.connect.jdbc;
 
+import io.millrace.connect.OutputSettings;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.ResultSet;
@@ -84,9 +85,14 @@ final class MariaDbDialect implements Dialect {
     @Override
     public void prepareToRead(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute("SET SESSION net_write_timeout = 3600");
+            statement.execute("SET SESSION net_write_timeout = 3600, " + OutputSettings.MYSQL);
         }
         connection.setReadOnly(true);
+    }
+
+    @Override
+    public void beginRead(Connection connection) {
+        // Its session has the settings, and one query needs no transaction.
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.connect.jdbc;
 
+import io.millrace.connect.OutputSettings;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.PreparedStatement;
@@ -46,6 +47,14 @@ final class PostgresDialect implements Dialect {
     @Override
     public void prepareToRead(Connection connection) throws SQLException {
         connection.setReadOnly(true);
+    }
+
+    @Override
+    public void beginRead(Connection connection) throws SQLException {
+        connection.setAutoCommit(false); // this also lets the driver fetch the rows in parts
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(OutputSettings.postgres(true));
+        }
     }
 
     @Override

@@ -35,7 +35,7 @@ final class TableRows implements AutoCloseable {
         this.countsRows = split.positionColumn() == null;
         this.position = from - 1;
         database.dialect().prepareToRead(connection);
-        connection.setAutoCommit(false); // PostgreSQL sends all rows at once otherwise
+        database.dialect().beginRead(connection);
         PreparedStatement statement = query.prepare(connection, split, from);
         statement.setFetchSize(fetchRows);
         this.rows = statement.executeQuery();

@@ -70,14 +70,14 @@ interface ValueReader {
     /** The driver's arrays of dates and times hold {@code java.sql} values, which lose milliseconds, old dates and the hours that DST skips. */
     private static ValueReader ofArray(LogicalType element, StoredTable.Column stored) {
         if (!element.is(LogicalTypeFamily.DATETIME) || !stored.typeName().matches("_(date|time|timestamp(tz)?)")) {
-            return (rows, i) -> array(rows.getArray(i), element);
+            return (rows, i) -> array(fromOne(rows, i), element);
         }
         ValueReader reader = of(
                 element,
                 new StoredTable.Column(
                         stored.name(), stored.typeName().substring(1), Types.OTHER, stored.scale(), true));
         return (rows, i) -> {
-            Array value = rows.getArray(i);
+            Array value = fromOne(rows, i);
             if (value == null) {
                 return null;
             }
@@ -89,6 +89,15 @@ interface ValueReader {
             }
             return new GenericArrayData(values.toArray());
         };
+    }
+
+    /** PostgreSQL prints the bounds of an array before its elements if a subscript does not start at 1. */
+    private static @Nullable Array fromOne(ResultSet rows, int column) throws SQLException {
+        String text = rows.getString(column);
+        if (text != null && text.startsWith("[")) {
+            throw new MillraceException(ErrorCode.DATA, "an array does not start at 1: " + text);
+        }
+        return rows.getArray(column);
     }
 
     private static @Nullable Object orNull(ResultSet rows, Object value) throws SQLException {

@@ -10,25 +10,29 @@ import java.math.BigDecimal;
 import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.types.logical.DecimalType;
 
-/** DECIMAL, from numbers and from text: rounded half up to the scale. */
+/** DECIMAL, from numbers and from text: rounded half up to the scale, unless it has to be exact. */
 final class DecimalField extends JsonField {
     private final WrongValue wrong;
     private final int precision;
     private final int scale;
     private final boolean isLong;
+    private final boolean isExact;
 
     DecimalField(DecimalType type, JsonOptions options) {
         super(options);
         wrong = new WrongValue(type);
         precision = type.getPrecision();
         scale = type.getScale();
+        isExact = options.isExact();
         isLong = precision <= PhysicalType.MAX_LONG_DECIMAL_PRECISION;
     }
 
     @Override
     void appendValue(JsonCursor cursor, ColumnBuilder column) throws DecodeException {
         token(cursor);
-        if (isLong && !cursor.tokenEscaped) {
+        if (isLong
+                && !cursor.tokenEscaped
+                && !(isExact && NumberText.hasDigitsBeyond(cursor.bytes, cursor.tokenStart, cursor.tokenEnd, scale))) {
             long unscaled =
                     NumberText.unscaledDecimal(cursor.bytes, cursor.tokenStart, cursor.tokenEnd, precision, scale);
             if (unscaled == NumberText.OVERFLOW) {
@@ -61,7 +65,11 @@ final class DecimalField extends JsonField {
             if (text.length() > JsonCursor.MAX_NUMBER_LENGTH) {
                 throw wrong.of(text);
             }
-            return NumberText.decimal(new BigDecimal(text), precision, scale);
+            BigDecimal value = new BigDecimal(text);
+            if (isExact && value.scale() > scale && value.stripTrailingZeros().scale() > scale) {
+                throw wrong.of(text);
+            }
+            return NumberText.decimal(value, precision, scale);
         } catch (NumberFormatException | ArithmeticException e) {
             throw wrong.of(cursor.text());
         }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param decimalsPlain decimals are written without exponent
  * @param omitNulls fields that are null are not written
  * @param dropsOffsets a TIMESTAMP may have an offset, and is then the local time before it
+ * @param isExact a decimal or a time with more digits than its type keeps is an error
  * @param nestsJson see {@link NestedJson}
  * @param epochUnit of timestamps that are numbers; null if they are errors
  */
@@ -32,11 +33,16 @@ record JsonOptions(
         boolean decimalsPlain,
         boolean omitNulls,
         boolean dropsOffsets,
+        boolean isExact,
         boolean nestsJson,
         @Nullable EpochUnit epochUnit) {
     /** Not an option of Flink: feeds set it for their topics, where a column can be declared with a time zone or without. */
     private static final ConfigOption<Boolean> DROP_OFFSETS =
             ConfigOptions.key("millrace.drop-offsets").booleanType().defaultValue(false);
+
+    /** Nor is this: the feed of a database sets it. */
+    private static final ConfigOption<Boolean> EXACT =
+            ConfigOptions.key("millrace.exact").booleanType().defaultValue(false);
 
     /** With Flink's options only. */
     JsonOptions(
@@ -57,6 +63,7 @@ record JsonOptions(
                 omitNulls,
                 false,
                 false,
+                false,
                 null);
     }
 
@@ -71,9 +78,8 @@ record JsonOptions(
                 options.get(JsonFormatOptions.MAP_NULL_KEY_LITERAL),
                 options.get(JsonFormatOptions.ENCODE_DECIMAL_AS_PLAIN_NUMBER),
                 options.get(JsonFormatOptions.ENCODE_IGNORE_NULL_FIELDS),
-                // It is only asked for when it is given, so that no message offers it.
-                options.table().options().containsKey(options.prefix() + DROP_OFFSETS.key())
-                        && options.get(DROP_OFFSETS),
+                isSet(options, DROP_OFFSETS),
+                isSet(options, EXACT),
                 ClientTypes.of(options.table().options()) == ClientTypes.POSTGRES,
                 options.find(EpochUnit.OPTION).orElse(null));
         if (read.failOnMissingField && read.ignoreParseErrors) {
@@ -82,6 +88,11 @@ record JsonOptions(
                     "Set one of them to false.");
         }
         return read;
+    }
+
+    /** It is only asked for when it is given, so that no message offers it. */
+    private static boolean isSet(TableOptions options, ConfigOption<Boolean> option) {
+        return options.table().options().containsKey(options.prefix() + option.key()) && options.get(option);
     }
 
     private static boolean isIso8601(TableOptions options) {

@@ -2,6 +2,7 @@ package io.millrace.connect.format.json;
 
 import io.millrace.connect.format.CutDigits;
 import io.millrace.connect.format.DecodeException;
+import io.millrace.connect.format.NumberText;
 import io.millrace.connect.format.TemporalText;
 import io.millrace.connect.format.WrongValue;
 import io.millrace.data.ColumnBuilder;
@@ -18,8 +19,11 @@ final class TemporalField extends JsonField {
     /** Of {@code +02:00}. */
     private static final int OFFSET_LENGTH = 6;
 
+    private static final int TIME_DIGITS = 3;
+
     private final LogicalTypeRoot root;
     private final boolean dropsOffset;
+    private final boolean isExact;
     private final @Nullable EpochUnit epochUnit;
     private final WrongValue wrong;
     private final CutDigits cutDigits;
@@ -29,6 +33,7 @@ final class TemporalField extends JsonField {
         super(options);
         root = type.getTypeRoot();
         epochUnit = options.epochUnit();
+        isExact = options.isExact();
         dropsOffset = options.dropsOffsets() && root == LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE;
         wrong = WrongValue.ofJson(type);
         cutDigits = new CutDigits(type);
@@ -81,6 +86,11 @@ final class TemporalField extends JsonField {
             in = cursor.text().getBytes(StandardCharsets.UTF_8);
             from = 0;
             to = in.length;
+        }
+        if (isExact
+                && root == LogicalTypeRoot.TIME_WITHOUT_TIME_ZONE
+                && NumberText.hasDigitsBeyond(in, from, to, TIME_DIGITS)) {
+            throw wrong.of(cursor.text());
         }
         try {
             switch (root) {
