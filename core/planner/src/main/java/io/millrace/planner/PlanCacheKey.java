@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.ZoneId;
+import java.time.zone.ZoneRulesProvider;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class PlanCacheKey {
         key.add(versions.getProperty("flink"));
         // Time zone: constants are folded while planning, in the session's zone, which defaults to this one.
         key.add(ZoneId.systemDefault().getId());
+        key.add(ZoneRulesProvider.getVersions("UTC").lastKey());
         key.add(namedVariables(script));
         key.add(options.configuration());
         key.add(String.valueOf(script.files().size()));

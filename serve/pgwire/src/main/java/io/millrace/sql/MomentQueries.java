@@ -18,7 +18,7 @@ import io.millrace.sql.wire.WireServer;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,7 @@ public final class MomentQueries {
                 TableRights.ALL,
                 table -> false,
                 Map.of(),
-                ZoneOffset.UTC,
+                ZoneId.of(database.relations().timeZone()),
                 0,
                 cancellation,
                 warning -> {

@@ -18,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
@@ -42,16 +41,13 @@ record CheckRequest(String program, String directory, List<String> arguments, Ma
         return new CheckRequest(describeProgram(), Path.of("").toAbsolutePath().toString(), arguments, environment);
     }
 
-    /** What two processes must have in common to plan alike: the jars as they are now, Java, the time zone and the language. */
+    /** What two processes must have in common to plan alike: the jars as they are now, Java and the language. */
     static String describeProgram() {
         Set<String> jars =
                 new TreeSet<>(List.of(System.getProperty("java.class.path", "").split(File.pathSeparator, -1)));
         UserLibraries.findJars().forEach(jar -> jars.add(jar.toString()));
         StringBuilder text = new StringBuilder(String.join(
-                " ",
-                Runtime.version().toString(),
-                TimeZone.getDefault().getID(),
-                Locale.getDefault().getLanguage()));
+                " ", Runtime.version().toString(), Locale.getDefault().getLanguage()));
         for (String jar : jars) {
             File file = new File(jar);
             text.append('\n')

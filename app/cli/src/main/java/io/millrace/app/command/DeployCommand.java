@@ -255,6 +255,7 @@ final class DeployCommand implements Callable<Integer> {
     /** The files with the variables and folders that {@code millrace up} has, so that they get the plans of their state. */
     private JobDeployer.Target target(Path folder, String name, boolean isProject, Addresses addresses) {
         ParseResult up = ServiceSettings.parsed(folder);
+        ProjectZone.adopt(ServiceSettings.zone(up));
         List<String> runFolders = new ArrayList<>(up.matchedOptionValue("--run-folders", List.<String>of()));
         Set<String> files = new TreeSet<>();
         for (Path each : isProject ? List.<Path>of() : script.files()) {

@@ -3,6 +3,7 @@ package io.millrace.app.command;
 import io.millrace.app.check.OfflineProject;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
+import io.millrace.planner.postgres.value.ViewSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -61,6 +62,7 @@ final class ProjectOptions {
         ParseResult up = ServiceSettings.parsed(found, invocation.environment(), invocation::note);
         Map<String, String> all = variables(
                 found, up, Map.of(LogOptions.VARIABLE, BROKER, LogOptions.REGISTRY_VARIABLE, REGISTRY), variables);
+        all.put(ViewSettings.ZONE, ServiceSettings.zone(up).getId());
         List<String> runFolders = up.matchedOptionValue("--run-folders", List.of());
         return new Opened(
                 new OfflineProject(invocation.workspace(), folder, all, runFolders, invocation.runtime()), all);

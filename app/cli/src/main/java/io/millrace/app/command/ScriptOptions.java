@@ -38,7 +38,7 @@ final class ScriptOptions {
     Map<String, String> variables(Map<String, String> defaults) {
         Map<String, String> all = new LinkedHashMap<>(folderOf(files));
         if (!files.isEmpty()) {
-            all.putAll(ServiceSettings.language(StandaloneScript.projectOf(files.get(0))));
+            all.putAll(ServiceSettings.enter(StandaloneScript.projectOf(files.get(0))));
         }
         all.putAll(defaults);
         all.putAll(variables);

@@ -1,19 +1,18 @@
 package io.millrace.app.command;
 
 import io.millrace.app.settings.Settings;
-import io.millrace.data.ErrorCode;
-import io.millrace.data.MillraceException;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.text.SqlDialect;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.millrace.server.project.FolderClaim;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -78,20 +77,22 @@ public final class ServiceSettings {
         return variables;
     }
 
-    /** The same for commands that take none of the project's other settings. */
-    static Map<String, String> language(Path folder) {
-        try {
-            Path file = folder.resolve("millrace.yaml");
-            boolean mayBeSet = System.getenv("MILLRACE_DIALECT") != null
-                    || System.getenv("MILLRACE_CLIENT_TYPES") != null
-                    || (Files.isRegularFile(file)
-                            && Files.readString(file, StandardCharsets.ISO_8859_1)
-                                    .matches("(?s).*(dialect|client-types).*"));
-            return mayBeSet ? language(parsed(folder)) : Map.of();
-        } catch (IOException e) {
-            throw new MillraceException(
-                    ErrorCode.USAGE, "The settings in " + folder + " cannot be read: " + e, null, e);
+    /** The same for commands that take none of the project's other settings. This process also gets the project's time zone. */
+    static Map<String, String> enter(Path folder) {
+        boolean isProject = Stream.of("MILLRACE_DIALECT", "MILLRACE_CLIENT_TYPES", "MILLRACE_TIME_ZONE")
+                        .anyMatch(name -> System.getenv(name) != null)
+                || Files.isRegularFile(folder.resolve("millrace.yaml"))
+                || FolderClaim.hasRun(folder);
+        if (!isProject) {
+            return Map.of();
         }
+        ParseResult up = parsed(folder);
+        ProjectZone.adopt(zone(up));
+        return language(up);
+    }
+
+    static ZoneId zone(ParseResult up) {
+        return ((UpCommand) up.commandSpec().userObject()).zone();
     }
 
     /** {@code millrace up} with a folder's settings; it is not run. */

@@ -147,7 +147,7 @@ final class SqlCommand implements Callable<Integer> {
 
     private Map<String, String> variables(List<Path> scripts) {
         Map<String, String> all = new LinkedHashMap<>(ScriptOptions.folderOf(scripts));
-        all.putAll(ServiceSettings.language(project));
+        all.putAll(ServiceSettings.enter(project));
         all.putAll(variables);
         return all;
     }

@@ -40,6 +40,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,12 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "flink|postgres",
             description = "The SQL dialect of the project's files, tests and 'millrace sql'. Default: flink.")
     private SqlDialect dialect = SqlDialect.FLINK;
+
+    @Option(
+            names = "--time-zone",
+            paramLabel = "ZONE",
+            description = "The time zone of views, queries and tests. Default: the one that is stored, at first UTC.")
+    private @Nullable ZoneId timeZone;
 
     @Mixin
     private ClientTypesOption clientTypes = new ClientTypesOption();
@@ -216,6 +223,10 @@ final class UpCommand implements Callable<Integer> {
         return new ProjectLayout(folder, data, page.secureFolder(folder));
     }
 
+    ZoneId zone() {
+        return ProjectZone.of(timeZone, layout(existingData()), ZoneId.systemDefault());
+    }
+
     @Override
     public Integer call() throws Exception {
         Terminal terminal = new Terminal();
@@ -227,6 +238,7 @@ final class UpCommand implements Callable<Integer> {
             UnconfirmedRestore.confirm(folder);
         }
         UnconfirmedRestore.requireConfirmed(folder);
+        ProjectZone.adopt(zone());
         var unused = backupSettings(); // a mistake in them is reported before anything starts
         var unusedToo = verify.settings();
         alerts.read(this::mayBePipeline, terminal);
@@ -269,6 +281,7 @@ final class UpCommand implements Callable<Integer> {
     ChangePlan planStopped(Path files, boolean comparesRows) throws IOException {
         Terminal terminal = new Terminal();
         Restore.requireFinished(folder);
+        ProjectZone.adopt(zone());
         try (FolderClaim claim = FolderClaim.take(folder).orElse(null);
                 KafkaLog kafka = log.open(folder, new PageOptions(), terminal);
                 SchemaRegistry schemas =
@@ -417,6 +430,9 @@ final class UpCommand implements Callable<Integer> {
         KafkaLog kafka = log.open(folder, page, terminal);
         if (claim != null) {
             BrokerFolder.recordChoice(folder, kafka.isOwn());
+        }
+        if (claim != null || kafka.isOwn()) {
+            ProjectZone.store(ZoneId.systemDefault(), layout(kafka.dataDirectory()));
         }
         if (!kafka.isOwn()) { // so there is nothing to close after a failure
             ProjectLayout layout = layout(claim == null ? FolderClaim.marks(Path.of("")) : null);

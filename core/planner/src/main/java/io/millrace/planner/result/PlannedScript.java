@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param files the text of the inserts, to find the places that messages are about; empty for a query
  * @param sql all statements with the values of variables, without comments: what was asked for, however it is planned
  * @param warnings what the script's author should know, by file and position
- * @param code null if it calls no function in the user's jars or source files, or an earlier release has stored it
+ * @param code null if it uses no time zone and calls no function in the user's jars or source files, or an earlier release has stored it
  * @param revision the planner that has made it
  */
 public record PlannedScript(
@@ -151,7 +151,7 @@ public record PlannedScript(
                 .collect(Collectors.joining(" "));
     }
 
-    /** The classes of the functions that both scripts call, with different code. */
+    /** The classes of the functions that both scripts call, with different code, and likewise their time zones. */
     public List<String> changedFunctions(PlannedScript other) {
         return FunctionCode.changed(code, other.code);
     }

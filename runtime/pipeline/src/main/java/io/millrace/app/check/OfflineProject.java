@@ -25,6 +25,7 @@ import io.millrace.planner.catalog.ProjectPlanner;
 import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.names.Directive;
+import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions;
@@ -59,7 +60,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.flink.table.api.config.TableConfigOptions;
 import org.jspecify.annotations.Nullable;
 
 /** A project that is planned without anything outside it. Its session time zone is UTC unless its SQL sets another. */
@@ -109,7 +109,7 @@ public final class OfflineProject {
         this.given = given;
         this.runtime = runtime;
         this.options = runtime.plannerOptions()
-                .withConfiguration(Map.of(TableConfigOptions.LOCAL_TIME_ZONE.key(), "UTC"))
+                .withConfiguration(Map.of(ViewSettings.ZONE, given.getOrDefault(ViewSettings.ZONE, "UTC")))
                 .withFiles(workspace.restrict(runtime.plannerOptions().files()));
         this.layout = new ProjectCatalog.Options(runFolders, file -> false);
         Map<String, Supplier<SqlFile>> readers = new LinkedHashMap<>();

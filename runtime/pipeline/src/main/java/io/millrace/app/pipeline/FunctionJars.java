@@ -4,6 +4,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.result.FunctionCode;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.ZoneUse;
 import io.millrace.planner.text.Script;
 import java.io.IOException;
 import java.net.URI;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells which code the functions of a script have in this process. Thread-safe. */
+/** Tells which code the functions of a script have, and which rules its time zones, in this process. Thread-safe. */
 public final class FunctionJars implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FunctionJars.class);
 
@@ -35,11 +36,12 @@ public final class FunctionJars implements AutoCloseable {
 
     /** The plan of a script with the digests of its functions. */
     PlannedScript withCode(Script script, PlannedScript planned) {
-        return libraries.isEmpty()
+        FunctionCode code = libraries.isEmpty()
                         && planned.jars().isEmpty()
                         && planned.functionSources().java().isEmpty()
-                ? planned
-                : planned.withCode(code(planned, FunctionCode.classesCalledBy(script, planned)));
+                ? planned.code()
+                : code(planned, FunctionCode.classesCalledBy(script, planned));
+        return planned.withCode(FunctionCode.with(code, ZoneUse.of(planned)));
     }
 
     /** Why a version cannot run: its state would mix the results of old and new code. Null if its functions are unchanged. */
@@ -48,15 +50,18 @@ public final class FunctionJars implements AutoCloseable {
         List<String> changed = recorded == null
                 ? List.of()
                 : FunctionCode.changed(
-                        recorded, code(version, recorded.digests().keySet()));
+                        recorded,
+                        FunctionCode.with(code(version, recorded.digests().keySet()), ZoneUse.of(version)));
         return changed.isEmpty()
                 ? null
                 : new MillraceException(
                         ErrorCode.DATA,
-                        "A version of " + pipeline + " cannot run, because the code of " + String.join(", ", changed)
+                        "A version of " + pipeline + " cannot run, because " + FunctionCode.describe(changed)
                                 + " has changed since it was planned",
-                        "Restart Millrace with the jar that is to run. If you have rolled back, 'millrace rollback "
-                                + pipeline + "' goes forward to the new code.",
+                        (changed.stream().anyMatch(ZoneUse::isZone)
+                                        ? "Its new version has to be computed. If"
+                                        : "Restart Millrace with the jar that is to run. If")
+                                + " you have rolled back, 'millrace rollback " + pipeline + "' goes forward to it.",
                         null);
     }
 

@@ -15,6 +15,7 @@ import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.ZoneUse;
 import io.millrace.planner.text.Script;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -137,7 +138,8 @@ public final class PipelineRuntime implements AutoCloseable {
 
     /** The same for a version that reads some tables of the old one under other names. */
     public @Nullable StateMapping map(PlannedScript old, PlannedScript next, List<SourceRenaming> renamings) {
-        if (!RestartPolicy.of(next, traits).resumes()) {
+        if (!RestartPolicy.of(next, traits).resumes()
+                || old.changedFunctions(next).stream().anyMatch(ZoneUse::isZone)) {
             return null;
         }
         try {

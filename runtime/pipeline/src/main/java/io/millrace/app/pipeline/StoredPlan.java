@@ -15,6 +15,7 @@ import io.millrace.planner.analysis.RepeatedEvents;
 import io.millrace.planner.result.FunctionCode;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.result.ZoneUse;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.nio.file.Files;
@@ -104,8 +105,17 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
                 other.files(),
                 other.sql(),
                 RepeatedEvents.warningsWith(other, script),
-                codeWith(other.code()),
+                FunctionCode.with(codeWith(other.code()), zones()),
                 script.revision());
+    }
+
+    private @Nullable ZoneUse zones() {
+        FunctionCode stored = script.code();
+        if (stored != null && stored.zones() != null) {
+            return stored.zones();
+        }
+        ZoneUse present = ZoneUse.of(script);
+        return present == null ? null : new ZoneUse(present.digests(), true);
     }
 
     /** Equal sources come from the present script, which knows where the project is now. */

@@ -34,8 +34,14 @@ final class VersionIds {
                 script.jars().toString(),
                 new TreeMap<>(script.functions()).toString());
         FunctionCode code = script.code();
-        if (code != null && !code.isAssumed()) { // assumed digests were added to a version that had its id already
+        // Assumed digests were added to a version that had its id already.
+        if (code != null
+                && !code.isAssumed()
+                && (code.zones() == null || !code.digests().isEmpty())) {
             rest += "\n" + code.digests();
+        }
+        if (code != null && code.zones() != null && !code.zones().isAssumed()) {
+            rest += "\n" + code.zones().digests();
         }
         Known last = known.get(script.planJson());
         if (last == null || !last.rest().equals(rest)) {

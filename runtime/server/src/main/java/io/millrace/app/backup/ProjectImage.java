@@ -77,7 +77,9 @@ record ProjectImage(List<PinnedFiles.Entry> files, long pauseMillis) {
         files.addAll(pins.pinFolder(
                 project.home(),
                 data == null ? ProjectLayout.FILES + ".millrace/" : ProjectLayout.LOG,
-                (path, name, isFolder) -> path.equals(project.protection()) || name.equals(CatalogKey.FILE),
+                (path, name, isFolder) -> path.equals(project.protection())
+                        || path.equals(project.timeZone())
+                        || name.equals(CatalogKey.FILE),
                 name -> true,
                 name -> false));
         files.addAll(revision);

@@ -42,6 +42,11 @@ public record ProjectLayout(Path folder, @Nullable Path data, Path secure) {
         return Protection.fileBeside(states());
     }
 
+    /** A file with the name of the project's time zone. */
+    public Path timeZone() {
+        return home().resolve("time-zone");
+    }
+
     Path states() {
         return home().resolve("pipelines");
     }

@@ -9,7 +9,6 @@ import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.text.SqlFailure;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +47,8 @@ public final class EditedRows {
      */
     public static StoredRows of(
             StoredRows stored, @Nullable TableDescriptor before, TableRules rules, ToLongFunction<String> sequences) {
-        Server environment = new Server(ZoneOffset.UTC, Instant.now().truncatedTo(ChronoUnit.MICROS), "", sequences);
+        Server environment =
+                new Server(ZoneId.systemDefault(), Instant.now().truncatedTo(ChronoUnit.MICROS), "", sequences);
         List<TableColumn> columns = rules.descriptor().columns();
         int[] added = IntStream.range(0, columns.size())
                 .filter(i -> before != null && before.column(columns.get(i).name()) == null)

@@ -3,6 +3,7 @@ package io.millrace.server.decision;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
+import io.millrace.planner.result.FunctionCode;
 import io.millrace.server.decision.StartDecision.Go;
 import io.millrace.server.decision.StartDecision.Meanwhile;
 import io.millrace.server.decision.StartDecision.Wait;
@@ -104,12 +105,12 @@ public record EditDecider(String name, EditFacts edit, Consent consent) {
         return kept.obstacle() == null && consent.command() == OnChange.KEEP_STATE
                 ? go(Way.KEEP_STATE_FOR_NEW_CODE)
                 : waiting(
-                        "The code of " + String.join(", ", edit.changedFunctions()) + " has changed. ",
+                        "T" + FunctionCode.describe(edit.changedFunctions()).substring(1) + " has changed. ",
                         harms,
                         describe(
                                 kept,
                                 "",
-                                "; updates and deletes of earlier rows are right only if the new code gives the same results for them"));
+                                "; updates and deletes of earlier rows are right only if the change makes no difference to them"));
     }
 
     private Wait waiting(String preface, Harms harms, String keepingState) {

@@ -29,7 +29,10 @@ public record ReadSchema(
         Set<String> schemas,
         List<Relation> relations,
         PortableDefinitions definitions,
-        Privileges privileges) {
+        Privileges privileges,
+        String timeZone) {
+    private static final String UTC = "UTC";
+
     public static final ReadSchema EMPTY =
             new ReadSchema(SqlDialect.FLINK, false, ClientTypes.TEXT, Set.of(), List.of(), PortableDefinitions.NONE);
 
@@ -66,18 +69,23 @@ public record ReadSchema(
             Set<String> schemas,
             List<Relation> relations,
             PortableDefinitions definitions) {
-        this(dialect, strictDialect, clientTypes, schemas, relations, definitions, Privileges.CLOSED);
+        this(dialect, strictDialect, clientTypes, schemas, relations, definitions, Privileges.CLOSED, UTC);
     }
 
     public ReadSchema {
         Objects.requireNonNull(definitions);
         privileges = Objects.requireNonNullElse(privileges, Privileges.CLOSED); // earlier releases have none
+        timeZone = Objects.requireNonNullElse(timeZone, UTC);
         schemas = Set.copyOf(schemas);
         relations = List.copyOf(relations);
     }
 
     public ReadSchema with(Privileges inForce) {
-        return new ReadSchema(dialect, strictDialect, clientTypes, schemas, relations, definitions, inForce);
+        return new ReadSchema(dialect, strictDialect, clientTypes, schemas, relations, definitions, inForce, timeZone);
+    }
+
+    public ReadSchema in(String zone) {
+        return new ReadSchema(dialect, strictDialect, clientTypes, schemas, relations, definitions, privileges, zone);
     }
 
     /** One namespace for the projects that share a broker. A setting applies if all of them have it, and a view if no other relation has its name. */
@@ -103,18 +111,23 @@ public record ReadSchema(
                 .filter(name -> !Collections.disjoint(inputs.of(List.of(name), false), ambiguous))
                 .forEach(unusable::add);
         return new ReadSchema(
-                all.stream().allMatch(each -> each.dialect == SqlDialect.POSTGRES)
-                        ? SqlDialect.POSTGRES
-                        : SqlDialect.FLINK,
-                all.stream().allMatch(ReadSchema::strictDialect),
-                all.stream().allMatch(each -> each.clientTypes == ClientTypes.POSTGRES)
-                        ? ClientTypes.POSTGRES
-                        : ClientTypes.TEXT,
-                all.stream().flatMap(each -> each.schemas.stream()).collect(Collectors.toSet()),
-                List.copyOf(relations.values()),
-                PortableDefinitions.union(
-                                all.stream().map(ReadSchema::definitions).toList())
-                        .withoutViews(unusable));
+                        all.stream().allMatch(each -> each.dialect == SqlDialect.POSTGRES)
+                                ? SqlDialect.POSTGRES
+                                : SqlDialect.FLINK,
+                        all.stream().allMatch(ReadSchema::strictDialect),
+                        all.stream().allMatch(each -> each.clientTypes == ClientTypes.POSTGRES)
+                                ? ClientTypes.POSTGRES
+                                : ClientTypes.TEXT,
+                        all.stream().flatMap(each -> each.schemas.stream()).collect(Collectors.toSet()),
+                        List.copyOf(relations.values()),
+                        PortableDefinitions.union(all.stream()
+                                        .map(ReadSchema::definitions)
+                                        .toList())
+                                .withoutViews(unusable))
+                .in(all.stream()
+                        .map(ReadSchema::timeZone)
+                        .reduce((one, other) -> one.equals(other) ? one : UTC)
+                        .orElse(UTC));
     }
 
     public static RelationInputs inputsOf(Collection<Relation> relations) {

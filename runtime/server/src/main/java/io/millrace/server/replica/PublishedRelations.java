@@ -110,6 +110,11 @@ final class PublishedRelations implements ProjectRelations {
     }
 
     @Override
+    public String timeZone() {
+        return known.schema().timeZone();
+    }
+
+    @Override
     public boolean hasStrictDialect() {
         return known.schema().strictDialect();
     }

@@ -185,6 +185,11 @@ public final class DefinedRelations implements ProjectRelations {
     }
 
     @Override
+    public String timeZone() {
+        return ZoneId.systemDefault().getId();
+    }
+
+    @Override
     public boolean isPostgres() {
         ProjectPipelineFactory factory = started.get();
         return factory != null && SqlDialect.of(factory.project().variables()) == SqlDialect.POSTGRES;

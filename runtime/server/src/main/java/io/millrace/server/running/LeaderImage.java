@@ -26,6 +26,7 @@ import io.millrace.server.image.TableCondition;
 import io.millrace.server.image.TableStatus;
 import io.millrace.sql.table.ProjectRelations;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -171,12 +172,13 @@ public final class LeaderImage implements ImageSource {
                 .toList();
         Map<String, String> variables = factory.project().variables();
         return new ReadSchema(
-                SqlDialect.of(variables),
-                hasStrictDialect,
-                ClientTypes.of(variables),
-                catalog.names().schemas(),
-                relations,
-                definitions);
+                        SqlDialect.of(variables),
+                        hasStrictDialect,
+                        ClientTypes.of(variables),
+                        catalog.names().schemas(),
+                        relations,
+                        definitions)
+                .in(ZoneId.systemDefault().getId());
     }
 
     private static List<ReadSchema.Column> columns(

@@ -56,6 +56,7 @@ class StoredImageTest {
          "relations":[{"name":"v","kind":"VIEW","query":"","columns":[{"name":"id","type":"INT"}],"inputs":["t"],"id":"w"}],
          "definitions":{"types":{"e":["create type e as enum ( 'b' , 'a' )"]},"views":{"v":"create view v as select id from t"},
                         "functions":{},"otherFunctions":["f"]},
+         "timeZone":"Europe/Oslo",
          "privileges":{"relations":{"v":{"granted":{"staff":"r"},"effective":{"*":"U","ann":"r"},"revoked":[]}},
                        "schemas":{"public":{"*":"UC"}},"defaults":{"public":{"granted":{},"effective":{"*":"U"},"revoked":[]}},
                        "roles":{"created":["staff"],"members":{"staff":["ann"]}},

@@ -147,7 +147,8 @@ public final class Settings {
     /** With the defaults of a project, if one runs. */
     public Settings in(@Nullable ProjectEdits project, ProjectRelations relations) {
         boolean isStrict = project == null ? relations.hasStrictDialect() : project.hasStrictDialect();
-        return with(DUCKDB_DIALECT, isStrict ? "off" : "on");
+        return with(DUCKDB_DIALECT, isStrict ? "off" : "on")
+                .with("TimeZone", zoneName(ZoneId.of(relations.timeZone())));
     }
 
     /** The same on a server that takes writes. */
@@ -268,6 +269,14 @@ public final class Settings {
                 .results()
                 .mapToLong(time -> Long.parseLong(time.group(1)) * MILLIS.get(time.group(2)))
                 .sum();
+    }
+
+    /** The inverse of {@link #zone(String)}. */
+    private static String zoneName(ZoneId zone) {
+        if (!(zone.normalized() instanceof ZoneOffset offset)) {
+            return zone.getId();
+        }
+        return offset.equals(ZoneOffset.UTC) ? "UTC" : "UTC" + ZoneOffset.ofTotalSeconds(-offset.getTotalSeconds());
     }
 
     /** As in PostgreSQL, a bare number counts hours to the east, and any other offset counts to the west. */

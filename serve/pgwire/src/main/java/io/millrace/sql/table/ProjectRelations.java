@@ -122,6 +122,11 @@ public interface ProjectRelations {
         return false;
     }
 
+    /** The time zone that a session begins with. */
+    default String timeZone() {
+        return "UTC";
+    }
+
     /** Whether this is a plain view that only a query in PostgreSQL's dialect can read, since there is no engine to compute it. */
     default boolean needsExpansion(String name) {
         return false;
