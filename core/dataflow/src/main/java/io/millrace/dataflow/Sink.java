@@ -130,6 +130,14 @@ public interface Sink extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Whether its writers keep what exceeds the heap in files, so that an epoch can have any number of rows. Other sinks get the result of a
+     * very large transaction or first load in several epochs. Always the same, also before {@link #open}.
+     */
+    default boolean takesLargeEpochs() {
+        return false;
+    }
+
     /** Called after {@link #resume} and before the first {@link #commit}, if the engine has a journal of the sink's rows. */
     default void watch(DestinationWatch watch) throws Exception {}
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastTimestampMillis when the last event was written
  * @param rowPositions the position of each row's event, if {@link SplitOutput#wantsRowPositions asked for}; else null
  * @param fingerprints identify the events, so that a replay is verified; null if the source does not provide them
+ * @param resent the events that repeat an earlier one, in their order
  */
 @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
 public record SourceBatch(
@@ -30,11 +31,40 @@ public record SourceBatch(
         long firstTimestampMillis,
         long lastTimestampMillis,
         long @Nullable [] rowPositions,
-        @Nullable EventFingerprints fingerprints) {
+        @Nullable EventFingerprints fingerprints,
+        List<Resent> resent) {
+
+    /** An event that somebody has sent again, perhaps corrected, because an earlier one of the same split had become a dead letter. */
+    public record Resent(long position, long original) {}
+
     public SourceBatch {
         if (to < from) {
             throw new IllegalArgumentException("split " + split + " goes back from " + from + " to " + to);
         }
+    }
+
+    /** Without resent events. */
+    public SourceBatch(
+            String split,
+            long from,
+            long to,
+            @Nullable Batch rows,
+            List<DeadLetter> deadLetters,
+            long firstTimestampMillis,
+            long lastTimestampMillis,
+            long @Nullable [] rowPositions,
+            @Nullable EventFingerprints fingerprints) {
+        this(
+                split,
+                from,
+                to,
+                rows,
+                deadLetters,
+                firstTimestampMillis,
+                lastTimestampMillis,
+                rowPositions,
+                fingerprints,
+                List.of());
     }
 
     /** Without fingerprints. */
@@ -100,7 +130,10 @@ public record SourceBatch(
                 firstTimestampMillis,
                 lastTimestampMillis,
                 Arrays.stream(kept).mapToLong(row -> positions[row]).toArray(),
-                fingerprints == null ? null : fingerprints.slice(start, end));
+                fingerprints == null ? null : fingerprints.slice(start, end),
+                resent.stream()
+                        .filter(event -> event.position >= start && event.position < end)
+                        .toList());
     }
 
     /** The same positions and fingerprints, without rows and dead letters. */

@@ -234,6 +234,11 @@ public final class NativePipeline implements AutoCloseable {
         return loop.leftOutRows();
     }
 
+    /** By table, how many events it lacks because they are dead letters. */
+    public Map<String, Long> lostEvents() {
+        return loop.lostEvents();
+    }
+
     /** The epochs that this run has delivered. */
     public long epochsCommitted() {
         return loop.epochsCommitted();

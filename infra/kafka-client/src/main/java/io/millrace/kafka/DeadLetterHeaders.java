@@ -20,5 +20,11 @@ public final class DeadLetterHeaders {
     /** The name of the pipeline that gave up on it. */
     public static final String PIPELINE = "pipeline";
 
+    /** Present if the pipeline remembers that this event has failed, and so takes it again when it is {@link #RESENT}. */
+    public static final String REMEMBERED = "remembered";
+
+    /** On an event that was sent again to its partition, and not on its dead letter: the offset of the original. */
+    public static final String RESENT = "millrace.resent";
+
     private DeadLetterHeaders() {}
 }

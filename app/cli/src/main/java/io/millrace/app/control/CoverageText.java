@@ -17,8 +17,8 @@ final class CoverageText {
                         + Instant.ofEpochMilli(millis.asLong()).truncatedTo(ChronoUnit.SECONDS)
                         + "; earlier ones had expired or were skipped.\n"));
         pipeline.path("leftOutRows")
-                .forEachEntry((table, count) -> lines.append("  An error leaves " + count.asLong()
-                        + (count.asLong() == 1 ? " row" : " rows") + " out of " + table
+                .forEachEntry((table, count) -> lines.append("  Reads of " + table + " fail, because " + count.asLong()
+                        + (count.asLong() == 1 ? " row fails" : " rows fail")
                         + "; the dead letters have the reason.\n"));
         return lines.isEmpty() ? "" : "\n" + pipeline.path("name").asText() + ":\n" + lines;
     }

@@ -134,6 +134,9 @@ public final class DeadLetterTopic implements DeadLetters {
         }
         add(headers, DeadLetterHeaders.REASON, letter.reason());
         add(headers, DeadLetterHeaders.PIPELINE, pipeline);
+        if (letter.partition() != NOT_KNOWN) {
+            add(headers, DeadLetterHeaders.REMEMBERED, "true");
+        }
         return headers;
     }
 

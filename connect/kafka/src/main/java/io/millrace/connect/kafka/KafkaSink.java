@@ -270,6 +270,11 @@ final class KafkaSink implements Sink {
     }
 
     @Override
+    public boolean takesLargeEpochs() {
+        return true;
+    }
+
+    @Override
     public SinkWriter createWriter() {
         int number = writers.getAndIncrement();
         return new KafkaSinkWriter(

@@ -10,6 +10,9 @@ import io.millrace.dataflow.EventFingerprints;
 import io.millrace.dataflow.LastEvent;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SplitOutput;
+import io.millrace.kafka.DeadLetterHeaders;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * that far. Events that the log has lost since then are missing in them, which the engine sees from their fingerprints.
  */
 final class PartitionSplit {
+    private static final byte[] RESENT = DeadLetterHeaders.RESENT.getBytes(StandardCharsets.UTF_8);
     private static final Logger LOG = LoggerFactory.getLogger(PartitionSplit.class);
 
     private final TopicPartition partition;
@@ -414,6 +418,7 @@ final class PartitionSplit {
         long lastOffset = Math.min(end, Math.min(batchEnd, knownEnd));
         long bytes = 0;
         int index = first;
+        List<SourceBatch.Resent> resent = new ArrayList<>(0);
         long[] offsets = new long[keepsRowPositions ? Math.min(events.size() - first, Limits.BATCH_ROWS) : 0];
         while (index < events.size()
                 && events.offset(index) < lastOffset
@@ -431,6 +436,10 @@ final class PartitionSplit {
             if (keepsRowPositions) {
                 offsets = builder.size() <= offsets.length ? offsets : Arrays.copyOf(offsets, 2 * builder.size());
                 Arrays.fill(offsets, row, builder.size(), events.offset(index));
+            }
+            ByteBuffer original = events.header(index, RESENT);
+            if (original != null) {
+                addResent(events.offset(index), original, resent);
             }
             bytes += Math.max(0, events.valueSize(index));
             index++;
@@ -456,9 +465,18 @@ final class PartitionSplit {
                 index == first ? Long.MIN_VALUE : timestamp(events, first),
                 index == first ? Long.MIN_VALUE : timestamp(events, index - 1),
                 rowPositions,
-                fingerprints(events.slice(first, index))));
+                fingerprints(events.slice(first, index)),
+                resent));
         skipTo(next, events.slice(first, index));
         return index;
+    }
+
+    /** A header that names no earlier offset was copied from another topic, and means nothing here. */
+    private static void addResent(long offset, ByteBuffer header, List<SourceBatch.Resent> resent) {
+        String text = StandardCharsets.US_ASCII.decode(header).toString();
+        if (text.matches("[0-9]{1,18}") && Long.parseLong(text) < offset) {
+            resent.add(new SourceBatch.Resent(offset, Long.parseLong(text)));
+        }
     }
 
     private static EventFingerprints fingerprints(Events events) {

@@ -208,7 +208,8 @@ final class SharedReading implements AutoCloseable {
                 batch.firstTimestampMillis(),
                 batch.lastTimestampMillis(),
                 batch.rowPositions(),
-                batch.fingerprints());
+                batch.fingerprints(),
+                batch.resent());
     }
 
     /** What decoding for others waits for; null if nothing. From any thread. */

@@ -209,6 +209,11 @@ final class ServedSink implements VersionedSink, MaintainedSink, KafkaSink.Neigh
     }
 
     @Override
+    public boolean takesLargeEpochs() {
+        return true;
+    }
+
+    @Override
     public boolean takesNetChanges() {
         return true;
     }

@@ -258,6 +258,11 @@ final class TableSink implements MaintainedSink, KafkaSink.Neighbor {
     }
 
     @Override
+    public boolean takesLargeEpochs() {
+        return true;
+    }
+
+    @Override
     public SinkWriter createWriter() {
         TableLayout layout = target.layout();
         return layout == null

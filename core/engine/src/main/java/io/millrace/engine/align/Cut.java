@@ -41,6 +41,9 @@ public final class Cut {
 
     boolean isNewest;
 
+    /** When time alone next changes the results at this cut. */
+    long nextChangeMillis = Long.MAX_VALUE;
+
     Cut(long tick) {
         this.tick = tick;
     }
@@ -62,6 +65,15 @@ public final class Cut {
     /** Called before that epoch is committed. */
     public void setEpoch(long number) {
         epoch = number;
+    }
+
+    public long nextChangeMillis() {
+        return nextChangeMillis;
+    }
+
+    /** Called before the epoch that completes it is committed. */
+    public void setNextChange(long millis) {
+        nextChangeMillis = millis;
     }
 
     /** Whether it takes all that the newest tick does, so that no further cut is possible until the pipeline is woken. */

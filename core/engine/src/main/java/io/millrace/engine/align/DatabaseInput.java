@@ -2,10 +2,15 @@ package io.millrace.engine.align;
 
 import io.millrace.dataflow.TransactionLog;
 import io.millrace.dataflow.TransactionLog.Boundary;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +44,23 @@ public final class DatabaseInput {
         this.timedSources = Set.copyOf(timedSources);
     }
 
-    TransactionLog log() {
-        return log;
+    /** By {@link #key}, a boundary with all that each database has committed by now; null if one does not say so in time. Called without the lock of the timeline. */
+    static @Nullable Map<String, Long> sync(List<DatabaseInput> inputs, long deadlineNanos)
+            throws InterruptedException {
+        Map<String, CompletableFuture<Long>> syncs = new HashMap<>();
+        inputs.forEach(input -> syncs.computeIfAbsent(input.key(), key -> input.log.sync()));
+        try {
+            Map<String, Long> boundaries = new HashMap<>();
+            for (Map.Entry<String, CompletableFuture<Long>> sync : syncs.entrySet()) {
+                boundaries.put(
+                        sync.getKey(), sync.getValue().get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
+            }
+            return boundaries;
+        } catch (ExecutionException | TimeoutException e) {
+            return null;
+        } finally {
+            syncs.values().forEach(sync -> sync.cancel(false));
+        }
     }
 
     /** See {@link io.millrace.dataflow.Source#caveats}. Called without the lock of the timeline. */

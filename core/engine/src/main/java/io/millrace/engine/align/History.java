@@ -16,14 +16,21 @@ final class History {
     /** The running version whose tables readers see; null if there is none. */
     private @Nullable Member publisher;
 
+    /** Null unless rows fail at present. */
+    private @Nullable Failure failure;
+
     private boolean isFinal;
     private long stoppedMillis;
+
+    /** @param point how far the version has come. No table is at it */
+    record Failure(Member member, Point point, @Nullable String reason) {}
 
     History(long nowMillis) {
         stoppedMillis = nowMillis;
     }
 
     void add(Member member, Point point) {
+        failure = null;
         if (!member.equals(publisher)) {
             points = new RecentList<>();
             publisher = member;
@@ -31,6 +38,18 @@ final class History {
         }
         points.add(point);
         expire(point.atMillis());
+    }
+
+    /** A new version that fails beside the one that readers see does not count. */
+    void fail(Failure newFailure) {
+        if (publisher == null || publisher.equals(newFailure.member)) {
+            failure = newFailure;
+        }
+    }
+
+    @Nullable
+    Failure failure() {
+        return failure;
     }
 
     void expire(long nowMillis) {
@@ -42,6 +61,9 @@ final class History {
 
     /** @param hasEnded whether its input has ended, so that its last point is complete */
     void leave(Member member, boolean hasEnded, long nowMillis) {
+        if (failure != null && failure.member.equals(member)) {
+            failure = null;
+        }
         if (member.equals(publisher)) {
             publisher = null;
             isFinal = hasEnded;
@@ -57,6 +79,12 @@ final class History {
     @Nullable
     Member publisher() {
         return publisher;
+    }
+
+    /** The publisher, or else the version whose rows fail. */
+    @Nullable
+    Member running() {
+        return publisher == null && failure != null ? failure.member : publisher;
     }
 
     /** Whether its tables are maintained, or complete. */

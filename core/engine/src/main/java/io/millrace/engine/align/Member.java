@@ -1,6 +1,7 @@
 package io.millrace.engine.align;
 
 import io.millrace.dataflow.LogEnds;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,6 +47,7 @@ public final class Member {
 
     private boolean isFarBehind;
     private boolean isImpatient;
+    private boolean isFirstLoad;
     private boolean isVisible;
     private boolean isClosed;
     private boolean isFrozen;
@@ -355,15 +357,73 @@ public final class Member {
                 Map<String, Point.Table> published = new HashMap<>();
                 tables.forEach((topic, ends) ->
                         published.put(topic, new Point.Table(ends, watermarks.getOrDefault(topic, Long.MIN_VALUE))));
-                Map<String, Long> frontier = new HashMap<>(cut.frontier);
-                frontier.put(Point.keyOf(pipeline()), id);
                 isVisible = true;
-                timeline.publish(
-                        this,
-                        new Point(id, cut.epoch, cut.tick, frontier, published, setup.schema(), timeline.nowMillis()));
+                timeline.publish(this, point(id, cut, published));
             }
             timeline.serveReads();
         }
+    }
+
+    private Point point(long id, Cut cut, Map<String, Point.Table> tables) {
+        Map<String, Long> frontier = new HashMap<>(cut.frontier);
+        frontier.put(Point.keyOf(pipeline()), id);
+        if (cut.nextChangeMillis != Long.MAX_VALUE) {
+            frontier.put(Point.nextChangeKeyOf(pipeline()), cut.nextChangeMillis);
+        }
+        return new Point(id, cut.epoch, cut.tick, frontier, tables, setup.schema(), timeline.nowMillis());
+    }
+
+    /** In place of {@link #committed}: the results at a cut are not the query's answer yet, so the tables stay at their last point. */
+    public void withheld(Cut cut) {
+        synchronized (timeline) {
+            pending.remove(cut);
+            timeline.serveReads();
+        }
+    }
+
+    /**
+     * The same because rows fail, which lasts until the next point.
+     *
+     * @param reason null if it is not known
+     */
+    public void failed(Cut cut, @Nullable String reason) {
+        synchronized (timeline) {
+            if (!isClosed && timeline.isTracked(pipeline())) {
+                timeline.history(pipeline()).fail(new History.Failure(this, point(cut.id, cut, Map.of()), reason));
+            }
+            withheld(cut);
+        }
+    }
+
+    /**
+     * Asks the sources what they have acknowledged, and waits until the upstream tables include what theirs have. From any thread, after the
+     * first cut.
+     *
+     * @return null if one of them does not answer in time
+     */
+    public @Nullable AcknowledgedInput acknowledgedInput(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        List<DatabaseInput> inputs;
+        Set<String> topics = new HashSet<>(tableSources().values());
+        synchronized (timeline) {
+            inputs = databases;
+            topics.removeIf(topic -> timeline.upstreamOf(pipeline(), topic) == null);
+        }
+        Map<String, Long> offsets = latestOffsets(new HashMap<>());
+        inputs.forEach(input -> offsets.remove(input.key()));
+        Map<String, Long> boundaries = DatabaseInput.sync(inputs, deadline);
+        if (boundaries == null
+                || !timeline.read(topics).awaitAcknowledged(Duration.ofNanos(deadline - System.nanoTime()))) {
+            return null;
+        }
+        Map<String, Long> points = new HashMap<>();
+        synchronized (timeline) {
+            for (String writer : upstream) {
+                Point last = timeline.history(writer).last();
+                points.put(writer, last == null ? 0 : last.id());
+            }
+        }
+        return new AcknowledgedInput(offsets, boundaries, points);
     }
 
     /** What has kept the pipeline from cutting for a while, for people; null if nothing has. */
@@ -380,10 +440,22 @@ public final class Member {
         }
     }
 
+    /** Its tables have never had all their rows, and will not until it has caught up. */
+    public void beginFirstLoad() {
+        synchronized (timeline) {
+            isFirstLoad = true;
+        }
+    }
+
+    boolean isLoadingAt(Point point) {
+        return isFirstLoad && point.id() < caughtUpCutId;
+    }
+
     /** Its last cut includes all input that was there at its start. Only the first call counts. */
     public void endCatchUp() {
         synchronized (timeline) {
             caughtUpCutId = Math.min(caughtUpCutId, lastCutId);
+            timeline.serveReads();
         }
     }
 

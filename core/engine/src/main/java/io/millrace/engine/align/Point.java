@@ -24,6 +24,7 @@ record Point(
         Map<String, Table> tables,
         Object schema,
         long atMillis) {
+    private static final String NEXT_CHANGE = "next change of ";
     private static final String OBSERVED = "observed ";
     private static final String UNKNOWN_INPUT = "unknown input of ";
 
@@ -39,6 +40,17 @@ record Point(
      */
     static String observedKeyOf(String partitionKey) {
         return OBSERVED + partitionKey;
+    }
+
+    /** The name in frontiers of the time at which the clock next changes a pipeline's rows. */
+    static String nextChangeKeyOf(String pipeline) {
+        return NEXT_CHANGE + pipeline;
+    }
+
+    /** Whether time alone has changed nothing behind it up to this moment. */
+    boolean isValidAt(long millis) {
+        return frontier.entrySet().stream()
+                .noneMatch(entry -> entry.getKey().startsWith(NEXT_CHANGE) && entry.getValue() <= millis);
     }
 
     /** Marks a frontier that lacks the tables and databases that a job has read. */

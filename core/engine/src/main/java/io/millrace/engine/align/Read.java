@@ -11,12 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,11 +64,43 @@ public final class Read {
     /**
      * Waits until the tables include all events that their source topics have now, and all that their databases have committed.
      *
-     * @return false if that takes too long, or one of their pipelines does not run
+     * @return false if that takes too long, one of their pipelines does not run, or rows fail in spite of those events
      */
     public boolean awaitAcknowledged(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        return awaitRunning(deadline) && awaitDatabases(deadline) && awaitReceived(deadline);
+        while (awaitRunning(deadline) && awaitDatabases(deadline)) {
+            if (!awaitCorrections(deadline)) {
+                return false;
+            } else if (awaitReceived(deadline)) {
+                return true;
+            } else if (System.nanoTime() - deadline >= 0) {
+                break;
+            }
+        }
+        return false;
+    }
+
+    /** The acknowledged events may correct the rows that fail. Returns whether they have. */
+    private boolean awaitCorrections(long deadline) throws InterruptedException {
+        Set<String> failing;
+        synchronized (timeline) {
+            failing = failing();
+        }
+        if (failing.isEmpty()) {
+            return true;
+        }
+        Predicate<Point> isCurrent = inclusion();
+        return awaitFresh(
+                        () -> failing.stream()
+                                .map(name -> timeline.history(name).failure())
+                                .allMatch(failure -> failure == null || isCurrent.test(failure.point())),
+                        deadline)
+                && failing.stream().allMatch(name -> !timeline.isFailing(name));
+    }
+
+    /** Guarded by the timeline. */
+    private Set<String> failing() {
+        return pipelines().stream().filter(timeline::isFailing).collect(Collectors.toSet());
     }
 
     /** The same for what the databases' streams have delivered so far. */
@@ -79,56 +110,50 @@ public final class Read {
 
     private boolean awaitReceived(long deadline) throws InterruptedException {
         BooleanSupplier isIncluded = acknowledged(deadline);
-        if (isIncluded == null) {
-            return false;
-        }
+        return isIncluded != null
+                && awaitFresh(() -> isIncluded.getAsBoolean() || !failing().isEmpty(), deadline)
+                && isIncluded.getAsBoolean();
+    }
+
+    private boolean awaitFresh(BooleanSupplier condition, long deadline) throws InterruptedException {
         synchronized (timeline) {
             timeline.beginFresh(this);
             try {
-                return await(isIncluded, deadline);
+                return await(condition, deadline);
             } finally {
                 timeline.endFresh(this);
             }
         }
     }
 
+    /** The readers of a pipeline with failing rows may never have started. */
     private boolean awaitRunning(long deadline) throws InterruptedException {
         synchronized (timeline) {
-            return await(
-                    () -> pipelines().stream()
-                            .allMatch(name -> timeline.history(name).isCurrent()),
-                    deadline);
+            return await(() -> areRunning() || !failing().isEmpty(), deadline);
         }
+    }
+
+    private boolean areRunning() {
+        return pipelines().stream().allMatch(name -> timeline.history(name).isCurrent());
     }
 
     /** Waits until the pipelines can read all that their databases have committed. A table that is being copied holds that up. */
     private boolean awaitDatabases(long deadline) throws InterruptedException {
-        Map<String, CompletableFuture<Long>> syncs = new HashMap<>();
         List<DatabaseInput> inputs = databases();
-        inputs.forEach(
-                input -> syncs.computeIfAbsent(input.key(), key -> input.log().sync()));
-        try {
-            for (DatabaseInput input : inputs) {
-                long boundary = Objects.requireNonNull(syncs.get(input.key()))
-                        .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                synchronized (timeline) {
-                    if (!await(() -> input.latest() >= boundary, deadline)) {
-                        return false;
-                    }
-                }
-            }
-            return true;
-        } catch (ExecutionException | TimeoutException e) {
-            return false;
-        } finally {
-            syncs.values().forEach(sync -> sync.cancel(false));
+        Map<String, Long> boundaries = DatabaseInput.sync(inputs, deadline);
+        synchronized (timeline) {
+            return boundaries != null
+                    && await(
+                            () -> inputs.stream()
+                                    .allMatch(input -> input.latest() >= boundaries.getOrDefault(input.key(), 0L)),
+                            deadline);
         }
     }
 
     private List<DatabaseInput> databases() {
         synchronized (timeline) {
             return pipelines().stream()
-                    .flatMap(name -> Stream.ofNullable(timeline.history(name).publisher()))
+                    .flatMap(name -> Stream.ofNullable(timeline.history(name).running()))
                     .flatMap(member -> member.databases().stream())
                     .toList();
         }
@@ -140,14 +165,29 @@ public final class Read {
     }
 
     private @Nullable BooleanSupplier acknowledged(long deadline) throws InterruptedException {
-        List<Member> running = new ArrayList<>();
-        Map<String, Long> writes = new HashMap<>();
         synchronized (timeline) {
-            if (!awaitRunning(deadline)) {
+            if (!awaitRunning(deadline) || !areRunning()) {
                 return null;
             }
+        }
+        Predicate<Point> isCurrent = inclusion();
+        return () -> {
+            synchronized (timeline) {
+                return writers().stream()
+                        .map(writer -> timeline.history(writer).last())
+                        .allMatch(last -> last != null && isCurrent.test(last));
+            }
+        };
+    }
+
+    /** Whether a point of one of the pipelines includes what is acknowledged now, and what time has changed by now. */
+    private Predicate<Point> inclusion() {
+        List<Member> running = new ArrayList<>();
+        Map<String, Long> writes = new HashMap<>();
+        long nowMillis = timeline.nowMillis();
+        synchronized (timeline) {
             for (String name : pipelines()) {
-                Member member = timeline.history(name).publisher();
+                Member member = timeline.history(name).running();
                 if (member != null) {
                     running.add(member);
                 }
@@ -166,34 +206,22 @@ public final class Read {
         for (Member member : running) {
             ends.put(member.pipeline(), member.latestOffsets(known));
         }
-        return () -> {
-            synchronized (timeline) {
-                return topics.stream().allMatch(topic -> includes(topic, ends, writes));
-            }
-        };
+        return point -> includes(point, ends, writes) && point.isValidAt(nowMillis);
     }
 
-    private boolean includes(String topic, Map<String, Map<String, Long>> endsByPipeline, Map<String, Long> writes) {
-        String writer = timeline.writerOf(topic);
-        if (writer == null) {
-            return true;
-        }
-        Point last = timeline.history(writer).last();
-        if (last == null) {
-            return false;
-        }
+    private static boolean includes(
+            Point point, Map<String, Map<String, Long>> endsByPipeline, Map<String, Long> writes) {
         for (Map.Entry<String, Long> write : writes.entrySet()) {
-            if (last.frontier().getOrDefault(write.getKey(), Long.MAX_VALUE) < write.getValue()) {
+            if (point.frontier().getOrDefault(write.getKey(), Long.MAX_VALUE) < write.getValue()) {
                 return false;
             }
         }
-        for (String pipeline : timeline.pipelinesBehind(topic)) {
-            if (!last.frontier().containsKey(Point.keyOf(pipeline))) {
-                continue; // its table is only looked up, or read like any other topic
+        for (Map.Entry<String, Map<String, Long>> pipeline : endsByPipeline.entrySet()) {
+            if (!point.frontier().containsKey(Point.keyOf(pipeline.getKey()))) {
+                continue; // it is not behind this point, or its table is only looked up, or read like any other topic
             }
-            for (Map.Entry<String, Long> end :
-                    endsByPipeline.getOrDefault(pipeline, Map.of()).entrySet()) {
-                if (Math.abs(last.frontier().getOrDefault(end.getKey(), 0L)) < end.getValue()) {
+            for (Map.Entry<String, Long> end : pipeline.getValue().entrySet()) {
+                if (Math.abs(point.frontier().getOrDefault(end.getKey(), 0L)) < end.getValue()) {
                     return false;
                 }
             }

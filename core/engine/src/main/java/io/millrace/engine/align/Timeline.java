@@ -174,13 +174,32 @@ public final class Timeline {
         return writer != null && history(writer).last() == null ? writer : null;
     }
 
+    /** Whether the rows of a table are those of an unfinished first load. */
+    public synchronized boolean isLoading(String topic) {
+        String writer = writerOf(topic);
+        Member member = writer == null ? null : history(writer).publisher();
+        Point last = writer == null ? null : history(writer).last();
+        return member != null && last != null && member.isLoadingAt(last);
+    }
+
+    /** Whether rows of a pipeline fail at present. */
+    public synchronized boolean isFailing(String pipeline) {
+        return isTracked(pipeline) && history(pipeline).failure() != null;
+    }
+
+    /** Why they do; null if that is not known, or none does. */
+    public synchronized @Nullable String failureOf(String pipeline) {
+        History.Failure failure = isTracked(pipeline) ? history(pipeline).failure() : null;
+        return failure == null ? null : failure.reason();
+    }
+
     /** The last point of a table; null if it has none. */
     public synchronized @Nullable TablePoint lastPoint(String topic) {
         String writer = writerOf(topic);
         return writer == null ? null : TablePoint.of(history(writer).last(), topic);
     }
 
-    /** Whether a table is being rebuilt from more input than one epoch can hold, so that its rows belong to no point. */
+    /** Whether an append-only table is taking more input than one epoch can hold, so that its rows belong to no point. */
     public synchronized boolean isBetweenPoints(String topic) {
         String writer = writers.get(topic);
         return writer != null && versionsOf(writer).stream().anyMatch(Member::showsPartialResults);

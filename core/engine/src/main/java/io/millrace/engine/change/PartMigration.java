@@ -163,7 +163,9 @@ public final class PartMigration implements StateCopy.Renaming {
         boolean isSame = successor.hasSameCalls();
         if (PartKinds.isCounting(kind)) {
             byte[] leftOut = LengthPrefixed.read(part);
-            LengthPrefixed.write(keepsCount && successor.hasSameTypes() ? leftOut : new byte[0], copy);
+            boolean isSource =
+                    from.nodes().get(old) instanceof GraphNode.SourceNode; // it remembers which events have failed
+            LengthPrefixed.write(isSource || (keepsCount && successor.hasSameTypes()) ? leftOut : new byte[0], copy);
         }
         List<Integer> calls = successor.calls();
         long diskBytes = 0;

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param answers what the outside has answered while it ran
  * @param watermarks those that sources take over from the pipelines that write their tables
  * @param wakesIdleSplits see {@link io.millrace.dataflow.EpochClock#wakesIdleSplits}
+ * @param viewClockMillis the time by which conditions on the clock are judged; not later than the epoch's clock
+ * @param output how much of its results, and of those that were withheld before, went to the sinks
  */
 public record EpochRecord(
         long epoch,
@@ -28,7 +30,20 @@ public record EpochRecord(
         List<Integer> endedSources,
         List<Answers> answers,
         List<SourceWatermark> watermarks,
-        boolean wakesIdleSplits) {
+        boolean wakesIdleSplits,
+        long viewClockMillis,
+        Output output) {
+
+    /** What an epoch does with the rows for its sinks. */
+    public enum Output {
+        /** The sinks get all rows so far. */
+        COMPLETE,
+        /** The rows so far are not the query's answer, and wait. */
+        WITHHELD,
+        /** They are the answer, but too many for one commit of some sink, which gets a part. */
+        PARTIAL
+    }
+
     public EpochRecord {
         opened = List.copyOf(opened);
         ranges = List.copyOf(ranges);
@@ -36,6 +51,31 @@ public record EpochRecord(
         endedSources = List.copyOf(endedSources);
         answers = List.copyOf(answers);
         watermarks = List.copyOf(watermarks);
+    }
+
+    /** With one clock, and nothing withheld. */
+    public EpochRecord(
+            long epoch,
+            long processingTimeMillis,
+            List<Opened> opened,
+            List<Range> ranges,
+            List<SplitName> finished,
+            List<Integer> endedSources,
+            List<Answers> answers,
+            List<SourceWatermark> watermarks,
+            boolean wakesIdleSplits) {
+        this(
+                epoch,
+                processingTimeMillis,
+                opened,
+                ranges,
+                finished,
+                endedSources,
+                answers,
+                watermarks,
+                wakesIdleSplits,
+                processingTimeMillis,
+                Output.COMPLETE);
     }
 
     /** Without watermarks from other pipelines. */
@@ -51,7 +91,7 @@ public record EpochRecord(
     }
 
     /** The same epoch when it has run. */
-    public EpochRecord with(List<Answers> newAnswers) {
+    public EpochRecord with(List<Answers> newAnswers, Output newOutput) {
         return new EpochRecord(
                 epoch,
                 processingTimeMillis,
@@ -61,7 +101,26 @@ public record EpochRecord(
                 endedSources,
                 newAnswers,
                 watermarks,
-                wakesIdleSplits);
+                wakesIdleSplits,
+                viewClockMillis,
+                newOutput);
+    }
+
+    /**
+     * The last epoch whose results the sinks have. That is earlier than the last one that has arrived while results are withheld.
+     *
+     * @param epochs those since a snapshot, which never has withheld results
+     */
+    public static long lastDelivered(List<EpochRecord> epochs, long arrived) {
+        long delivered = arrived;
+        for (int i = epochs.size() - 1; i >= 0; i--) {
+            EpochRecord record = epochs.get(i);
+            if (record.epoch <= arrived && record.output == Output.COMPLETE) {
+                break;
+            }
+            delivered = Math.min(delivered, record.epoch - 1);
+        }
+        return delivered;
     }
 
     /**

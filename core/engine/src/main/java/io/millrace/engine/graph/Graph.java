@@ -10,7 +10,6 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -227,7 +226,17 @@ public final class Graph {
 
     /** Whether the clock can change its results after all input has ended. */
     public boolean followsClock() {
-        Set<String> operators = Set.of(TemporalFilter.class.getSimpleName(), ClockColumns.class.getSimpleName());
-        return nodes().stream().anyMatch(node -> operators.contains(node.name()));
+        return nodes().stream().anyMatch(Graph::followsClock);
+    }
+
+    /** Whether a node changes its rows as time passes. */
+    public static boolean followsClock(GraphNode node) {
+        return node.name().equals(TemporalFilter.class.getSimpleName())
+                || node.name().equals(ClockColumns.class.getSimpleName());
+    }
+
+    /** Whether a row that a sink gets can be taken back. Otherwise each is part of the final answer. */
+    public boolean revisesResults() {
+        return sinks.stream().anyMatch(sink -> !sink.rows().isInsertOnly());
     }
 }

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The slice of one pipeline in one task of a stage, with its input, its output and its state. */
@@ -107,15 +106,10 @@ final class HostedSlice implements AutoCloseable {
         }
         ownSources.addAll(sources.keySet());
         long downtimeMillis = from.isEmpty() ? 0 : Math.max(1, System.currentTimeMillis() - start.clockMillis());
-        boolean isCutAnywhere = plan.isGated()
-                || IntStream.range(0, plan.size())
-                                .map(each -> plan.externalSources(each).size())
-                                .sum()
-                        > 1;
         input = new SliceInput(
                 plan.graph(pipeline),
                 sources,
-                new SliceInput.Setup(own.name(), from, own.skips(), isCutAnywhere, downtimeMillis, onInput));
+                new SliceInput.Setup(own.name(), from, own.skips(), downtimeMillis, onInput));
     }
 
     /** In place of {@link #open}: turns the restored state into snapshots without logs. */
@@ -253,6 +247,7 @@ final class HostedSlice implements AutoCloseable {
                 slice.counters(),
                 splits(),
                 slice.leftOutRows(),
+                slice.lostEvents(),
                 times,
                 output.deadLetters(),
                 sources.stream()

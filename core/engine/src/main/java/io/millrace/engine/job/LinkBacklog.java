@@ -71,7 +71,7 @@ final class LinkBacklog implements AutoCloseable {
         SliceInput opened = new SliceInput(
                 plan.graph(pipeline),
                 sources,
-                new SliceInput.Setup(own.name(), Map.copyOf(unread), own.skips(), false, 0, changes::release));
+                new SliceInput.Setup(own.name(), Map.copyOf(unread), own.skips(), 0, changes::release));
         input = opened;
         return opened;
     }

@@ -8,6 +8,7 @@ import io.millrace.engine.run.SplitCounters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes only those that have instances
  * @param leftOutRows by table; see {@link io.millrace.engine.run.Dataflow#leftOutRows}
+ * @param lostEvents the same for {@link io.millrace.engine.run.Dataflow#lostEvents}; a job of an earlier release has none
  * @param sinkTimes by index of the sink
  * @param waitingFor see {@link Source#waitingFor}
  */
@@ -24,12 +26,17 @@ public record PipelineProgress(
         List<NodeCounters> nodes,
         List<Split> splits,
         Map<String, Long> leftOutRows,
+        Map<String, Long> lostEvents,
         Map<Integer, Watermarks.Summary> sinkTimes,
         long deadLetters,
         @Nullable String waitingFor,
         @Nullable SourceProblem problem) {
     public static final PipelineProgress NOTHING =
-            new PipelineProgress(List.of(), List.of(), Map.of(), Map.of(), 0, null, null);
+            new PipelineProgress(List.of(), List.of(), Map.of(), Map.of(), Map.of(), 0, null, null);
+
+    public PipelineProgress {
+        lostEvents = Objects.requireNonNullElse(lostEvents, Map.of());
+    }
 
     /**
      * @param logId see {@link Source#logId}
@@ -42,7 +49,7 @@ public record PipelineProgress(
             @Nullable Long lag) {}
 
     static PipelineProgress ofSinks(Map<Integer, Watermarks.Summary> sinkTimes) {
-        return new PipelineProgress(List.of(), List.of(), Map.of(), sinkTimes, 0, null, null);
+        return new PipelineProgress(List.of(), List.of(), Map.of(), Map.of(), sinkTimes, 0, null, null);
     }
 
     PipelineProgress plus(PipelineProgress other) {
@@ -51,12 +58,15 @@ public record PipelineProgress(
                 .forEach(node -> allNodes.merge(node.index(), node, PipelineProgress::sum));
         Map<String, Long> allLeftOut = new TreeMap<>(leftOutRows);
         other.leftOutRows.forEach((table, count) -> allLeftOut.merge(table, count, Long::sum));
+        Map<String, Long> allLost = new TreeMap<>(lostEvents);
+        other.lostEvents.forEach((table, count) -> allLost.merge(table, count, Long::sum));
         Map<Integer, Watermarks.Summary> allTimes = new TreeMap<>(sinkTimes);
         other.sinkTimes.forEach((sink, time) -> allTimes.merge(sink, time, Watermarks.Summary::plus));
         return new PipelineProgress(
                 List.copyOf(allNodes.values()),
                 Stream.concat(splits.stream(), other.splits.stream()).toList(),
                 allLeftOut,
+                allLost,
                 allTimes,
                 deadLetters + other.deadLetters,
                 waitingFor == null ? other.waitingFor : waitingFor,

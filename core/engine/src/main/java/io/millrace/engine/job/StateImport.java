@@ -88,7 +88,6 @@ public final class StateImport {
                 state.lineage().pipeline(),
                 Map.of(link.source(), from),
                 state.transition().skips(),
-                false,
                 0,
                 () -> {});
         long deadline = System.nanoTime() + READ_LIMIT_NANOS;

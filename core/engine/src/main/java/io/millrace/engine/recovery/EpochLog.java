@@ -35,8 +35,12 @@ final class EpochLog implements AutoCloseable {
     /** An {@link #EPOCH_WITH_WATERMARKS} in which each range is followed by its digest. */
     static final byte EPOCH_WITH_DIGESTS = 5;
 
-    /** A further byte at the end of an epoch of any kind, if it wakes idle splits. */
-    static final byte WAKES_IDLE_SPLITS = 1;
+    // The bits of a further byte at the end of an epoch of any kind, which is left out if none is set.
+    static final int WAKES_IDLE_SPLITS = 1;
+    static final int WITHHELD = 2;
+    static final int PARTIAL = 4;
+    /** The view clock differs from the epoch's, and follows as a long. */
+    static final int VIEW_CLOCK = 8;
 
     /** In place of the number of events, for a range without a digest. */
     static final int NO_DIGEST = -1;
@@ -149,11 +153,23 @@ final class EpochLog implements AutoCloseable {
                 entry.writeLong(watermark.millis());
             }
         }
-        if (record.wakesIdleSplits()) {
-            entry.writeByte(WAKES_IDLE_SPLITS);
-        }
+        writeFlags(record, entry);
         write(entry);
         nextEpoch = record.epoch() + 1;
+    }
+
+    private static void writeFlags(EpochRecord record, StateOutput entry) throws IOException {
+        boolean hasViewClock = record.viewClockMillis() != record.processingTimeMillis();
+        int flags = (record.wakesIdleSplits() ? WAKES_IDLE_SPLITS : 0)
+                | (record.output() == EpochRecord.Output.WITHHELD ? WITHHELD : 0)
+                | (record.output() == EpochRecord.Output.PARTIAL ? PARTIAL : 0)
+                | (hasViewClock ? VIEW_CLOCK : 0);
+        if (flags != 0) {
+            entry.writeByte(flags);
+        }
+        if (hasViewClock) {
+            entry.writeLong(record.viewClockMillis());
+        }
     }
 
     private static byte kindOf(EpochRecord record) {

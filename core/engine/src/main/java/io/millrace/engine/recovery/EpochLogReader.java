@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -212,6 +211,8 @@ final class EpochLogReader {
         for (int left = kind != EpochLog.EPOCH ? entry.readInt() : 0; left > 0; left--) {
             watermarks.add(new EpochRecord.SourceWatermark(node(entry.readUTF()), entry.readLong()));
         }
+        ByteBuffer rest = ByteBuffer.wrap(entry.readRest());
+        int flags = rest.hasRemaining() ? rest.get() : 0;
         return new EpochRecord(
                 epoch,
                 clock,
@@ -221,7 +222,16 @@ final class EpochLogReader {
                 endedSources,
                 answers,
                 watermarks,
-                Arrays.equals(entry.readRest(), new byte[] {EpochLog.WAKES_IDLE_SPLITS}));
+                (flags & EpochLog.WAKES_IDLE_SPLITS) != 0,
+                (flags & EpochLog.VIEW_CLOCK) != 0 ? rest.getLong() : clock,
+                output(flags));
+    }
+
+    private static EpochRecord.Output output(int flags) {
+        if ((flags & EpochLog.WITHHELD) != 0) {
+            return EpochRecord.Output.WITHHELD;
+        }
+        return (flags & EpochLog.PARTIAL) != 0 ? EpochRecord.Output.PARTIAL : EpochRecord.Output.COMPLETE;
     }
 
     private static @Nullable InputDigest digest(StateInput entry) throws IOException {

@@ -146,7 +146,9 @@ public final class StateCopy {
                 select(epoch.endedSources(), this::isKept),
                 select(epoch.answers(), answers -> renaming.isUnchanged(answers.node())),
                 select(epoch.watermarks(), watermark -> isKept(watermark.source())),
-                epoch.wakesIdleSplits());
+                epoch.wakesIdleSplits(),
+                epoch.viewClockMillis(),
+                epoch.output());
     }
 
     private Frontier moved(int node, Frontier source) {
@@ -177,7 +179,9 @@ public final class StateCopy {
                 epoch.endedSources(),
                 epoch.answers().stream().map(this::moved).toList(),
                 epoch.watermarks(),
-                epoch.wakesIdleSplits());
+                epoch.wakesIdleSplits(),
+                epoch.viewClockMillis(),
+                epoch.output());
     }
 
     private EpochRecord.Answers moved(EpochRecord.Answers answers) {

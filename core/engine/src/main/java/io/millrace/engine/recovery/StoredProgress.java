@@ -165,7 +165,8 @@ public final class StoredProgress {
         EpochLogReader.Contents log = EpochLogReader.read(folder, nodes, first);
         List<InputProgress.Step> steps = new ArrayList<>();
         log.epochs().forEach(epoch -> steps.add(step(epoch, nodes, lastEvents)));
-        return new InputProgress(folder.lineage().id(), first - 1, sources, Math.max(first - 1, log.arrived()), steps);
+        long delivered = Math.max(first - 1, EpochRecord.lastDelivered(log.epochs(), log.arrived()));
+        return new InputProgress(folder.lineage().id(), first - 1, sources, delivered, steps);
     }
 
     /** The instances of splits come first in a snapshot; see {@code StateParts} for their layout. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Cuts the epochs of a pipeline at the points that its project's timeline chooses, and publishes them when they are committed.
  *
  * <p>The step from one point to the next is one epoch, however large. Only a step that does not fit into memory becomes several epochs,
- * and the pipeline's tables are reported as being between points until the last one. Used by the epoch loop's thread.
+ * whose results are withheld until the last one. A pipeline that only appends delivers them, and its tables are between points meanwhile. Used by the epoch loop's thread.
  */
 final class AlignedCuts {
     /** How often a pipeline that waits for others looks again without being woken. */
@@ -163,7 +163,9 @@ final class AlignedCuts {
             abandonIfUnreachable(cut);
             return null;
         } else if (!step.isComplete()) {
-            member.beginPartial(cut);
+            if (!graph.revisesResults()) {
+                member.beginPartial(cut);
+            }
             isAtPoint = false;
             goalSinceMillis = clock.millis();
             return new Step(step.taken(), List.of(), null);
@@ -230,6 +232,15 @@ final class AlignedCuts {
         return () -> publish(new Commit(cut, epoch, times), false);
     }
 
+    /** The same for an epoch whose results are not the query's answer. */
+    Runnable onWithheld(Cut cut, OutputGate.Failure failure) {
+        return failure.exists() ? () -> member.failed(cut, failure.reason()) : () -> member.withheld(cut);
+    }
+
+    Member member() {
+        return member;
+    }
+
     /**
      * Publishes the point of a step that takes nothing, without an epoch: upstream pipelines have advanced, but their tables have not changed.
      * All epochs have to be delivered.
@@ -245,6 +256,7 @@ final class AlignedCuts {
         if (!isUnchanged || cut == null || last == null || last.epoch() != lastEpoch || incomplete != null) {
             return false;
         }
+        cut.setNextChange(last.cut().nextChangeMillis());
         onCommit(cut, lastEpoch, last.times()).run();
         feeds.wakeReaders();
         return true;

@@ -23,12 +23,19 @@ final class BatchStore {
     private final ScratchFile file;
     private final AtomicLong diskBytes = new AtomicLong();
 
+    private final boolean isLasting;
     private MemoryPool.Lease heap;
 
     /** What stays on the heap even while others have filled the pool, so that a small epoch needs no file. */
     private long guaranteedBytes;
 
     BatchStore(SpillFolder folder, MemoryPool pool) {
+        this(folder, pool, false);
+    }
+
+    /** @param isLasting whether it holds batches across epochs; it then leaves most of the pool to others */
+    BatchStore(SpillFolder folder, MemoryPool pool, boolean isLasting) {
+        this.isLasting = isLasting;
         this.file = new ScratchFile(folder);
         this.heap = pool.lease();
         this.guaranteedBytes = pool.limitBytes() / GUARANTEED_DIVISOR;
@@ -108,13 +115,17 @@ final class BatchStore {
     Held hold(Batch batch) {
         long bytes = batch.sizeBytes();
         heap.add(bytes);
-        if (heap.bytes() <= guaranteedBytes || !heap.isFull()) {
+        if (isLasting ? staysOnHeap() : heap.bytes() <= guaranteedBytes || !heap.isFull()) {
             return new OnHeap(batch);
         }
         heap.add(-bytes);
         BatchPacker packed = new BatchPacker(batch);
         diskBytes.addAndGet(packed.length());
         return new OnDisk(batch.size(), file.write(packed.bytes(), packed.length()), packed.references());
+    }
+
+    private boolean staysOnHeap() {
+        return heap.bytes() <= (heap.isFull() ? guaranteedBytes / GUARANTEED_DIVISOR : guaranteedBytes);
     }
 
     /** Deletes the file, when the epoch has ended or failed. */

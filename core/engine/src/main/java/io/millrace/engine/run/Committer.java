@@ -11,6 +11,7 @@ import io.millrace.dataflow.StagedOutput;
 import io.millrace.dataflow.Steps;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
+import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import java.time.InstantSource;
@@ -88,6 +89,12 @@ final class Committer {
     private volatile @Nullable Job job;
     private volatile @Nullable Runnable onRoom;
     private long quietSinceNanos;
+
+    /** By source and split, the positions of the epochs whose results are withheld. */
+    private final Map<Integer, Map<String, Long>> positions = new HashMap<>();
+
+    /** Those of the last epoch whose results were complete. Event time does not pass for a sink that lacks rows. */
+    private List<Dataflow.SinkTime> times;
 
     /** What the job is told. */
     private sealed interface Message {}
@@ -184,6 +191,9 @@ final class Committer {
         this.latencies = new Latencies(clock);
         this.onFailure = onFailure;
         this.startMillis = clock.millis();
+        this.times = graph.sinks().stream()
+                .map(sink -> new Dataflow.SinkTime(sink, Watermarks.UNKNOWN))
+                .toList();
     }
 
     /** Records epochs, and leaves out what had arrived before the restart; said before the start. */
@@ -389,7 +399,11 @@ final class Committer {
                 rows += output.rows();
             }
         }
-        for (Dataflow.SinkTime time : delivery.times()) {
+        if (epoch.output() == EpochRecord.Output.COMPLETE) {
+            times = delivery.times();
+        }
+
+        for (Dataflow.SinkTime time : times) {
             if (!hasArrived(time.sink().index(), epoch)) {
                 time.sink().sink().advanceTime(time.watermarkMillis(), epoch.processingTimeMillis());
             }
@@ -469,14 +483,17 @@ final class Committer {
     }
 
     private void commitPositions(EpochRecord epoch) throws Exception {
-        Map<Integer, Map<String, Long>> positions = new HashMap<>();
         for (EpochRecord.Range range : epoch.ranges()) {
             SplitName split = range.split();
             positions.computeIfAbsent(split.source(), key -> new HashMap<>()).put(split.split(), range.to());
         }
+        if (epoch.output() != EpochRecord.Output.COMPLETE) {
+            return;
+        }
         for (Map.Entry<Integer, Map<String, Long>> entry : positions.entrySet()) {
             ((GraphNode.SourceNode) graph.nodes().get(entry.getKey())).source().commit(entry.getValue());
         }
+        positions.clear();
     }
 
     private static List<Written> written(List<SourceFeeds.TakenBatch> batches) {

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,9 @@ public final class Dataflow implements AutoCloseable {
     private final Placement placement;
     private final Workers workers;
     private final Clock clock = new Clock();
+    /** For the operators that follow the clock. */
+    private final Clock viewClock = new Clock();
+
     private final LeftOutCounts leftOutCounts = new LeftOutCounts();
     private final MemoryShare memory;
     private final StateMemory stateMemory;
@@ -69,13 +73,30 @@ public final class Dataflow implements AutoCloseable {
     /** By sink. */
     private volatile Map<Integer, NetChanges> netChanges = Map.of();
 
+    /** Whether sinks get their rows only after the last level. A slice of a job leaves that to the job's checkpoints. */
+    private final boolean mayWithhold;
+    /** What the record of the next epoch says; null if it has none. */
+    private @Nullable EpochRecord prepared;
+
+    private EpochRecord.Output output = EpochRecord.Output.COMPLETE;
+    /** Those of {@link #all} that write sinks. */
+    private List<Instance> writers = List.of();
+
+    private List<Instance> followingClock = List.of();
+    private List<Instance> others = List.of();
     private @Nullable FillSchedule fill;
 
     /** The epoch after which the snapshot was begun that was restored. */
     private long restoredEpoch;
 
     /** The rows of a source that an epoch takes, in order. */
-    public record Input(int source, String split, Batch rows) {}
+    public record Input(
+            int source, String split, Batch rows, @Nullable SourceBatch events) {
+        /** For rows whose events have no positions. */
+        public Input(int source, String split, Batch rows) {
+            this(source, split, rows, null);
+        }
+    }
 
     /**
      * What one sink has to deliver, in the order of its writers.
@@ -137,6 +158,7 @@ public final class Dataflow implements AutoCloseable {
 
     Dataflow(String name, Graph graph, int workerCount, Placement placement, int shards) {
         this.placement = placement;
+        this.mayWithhold = placement.equals(Placement.WHOLE) && graph.revisesResults();
         this.memory = new MemoryShare(name);
         this.stateMemory = new StateMemory(name);
         this.graph = graph;
@@ -169,6 +191,12 @@ public final class Dataflow implements AutoCloseable {
         instances.openSplit(source, split);
     }
 
+    /** The same for one that its pipeline has never read. */
+    void openSplit(EpochRecord.Opened opened) {
+        openSplit(opened.split().source(), opened.split().split());
+        instances.ofSplit(opened.split().source(), opened.split().split()).startAt(opened.position());
+    }
+
     /** Nothing more comes from a split. */
     public void finishSplit(int source, String split) {
         instances.finishSplit(source, split);
@@ -194,7 +222,7 @@ public final class Dataflow implements AutoCloseable {
                 node,
                 id,
                 operator,
-                clock,
+                Graph.followsClock(node) ? viewClock : clock,
                 () -> randomKey,
                 leftOut,
                 memory,
@@ -213,6 +241,9 @@ public final class Dataflow implements AutoCloseable {
                     () -> tablesWithKeptRows.contains(sink.table()),
                     () -> netChanges.get(sink.index()),
                     stateMemory.batches(),
+                    mayWithhold
+                            ? () -> new WithheldRows(sink.rows(), stateMemory.batches(), stateMemory::newLastingStore)
+                            : null,
                     leftOut);
         }
         return new OperatorOfSplit(((GraphNode.SourceNode) node).source().tagsSubstreams());
@@ -226,7 +257,8 @@ public final class Dataflow implements AutoCloseable {
      * @return what sinks have to deliver; sinks with nothing are left out
      */
     public List<Staged> runEpoch(long epoch, long processingTimeMillis, List<Input> inputs) {
-        return runEpoch(epoch, processingTimeMillis, inputs, () -> {});
+        EpochRecord.Output recorded = prepared == null ? EpochRecord.Output.COMPLETE : prepared.output();
+        return runEpoch(epoch, processingTimeMillis, inputs, () -> {}, () -> recorded);
     }
 
     /**
@@ -235,11 +267,68 @@ public final class Dataflow implements AutoCloseable {
      * @param coresToSpare told once when other threads may have a core without holding the epoch up. The first level has a
      *     task for each split and nothing to do for a worker that is done early; behind it there are many small tasks, and
      *     whoever has a core takes the next one.
+     * @param decision asked when all operators have run
      */
-    List<Staged> runEpoch(long epoch, long processingTimeMillis, List<Input> inputs, Runnable coresToSpare) {
+    List<Staged> runEpoch(
+            long epoch,
+            long processingTimeMillis,
+            List<Input> inputs,
+            Runnable coresToSpare,
+            Supplier<EpochRecord.Output> decision) {
         runLevels(epoch, processingTimeMillis, inputs, coresToSpare);
+        leftOutCounts.update(graph, instances);
+        EpochRecord.Output decided = decision.get();
+        if (mayWithhold) {
+            output = decided;
+            runWriters();
+        }
         endEpoch();
         return takeStaged();
+    }
+
+    private void runWriters() {
+        List<Workers.Homed> due = new ArrayList<>();
+        long rows = 0;
+        for (int i = 0; i < writers.size(); i++) {
+            Instance writer = writers.get(i);
+            OperatorOfSink sink = Objects.requireNonNull(writer.sink());
+            boolean releases = output != EpochRecord.Output.WITHHELD && sink.hasWithheldRows();
+            if (releases || sink.newRows() > 0) {
+                boolean takesAll = output == EpochRecord.Output.PARTIAL && takesLargeEpochs(writer);
+                due.add(new Workers.Homed(i, () -> writer.output(takesAll ? EpochRecord.Output.COMPLETE : output)));
+                rows += releases ? sink.withheldBytes() / Long.BYTES : sink.newRows();
+            }
+        }
+        run(due, rows);
+    }
+
+    private boolean takesLargeEpochs(Instance writer) {
+        return ((GraphNode.SinkNode) graph.nodes().get(writer.node().index()))
+                .sink()
+                .takesLargeEpochs();
+    }
+
+    /** What the last epoch has done with its results. */
+    EpochRecord.Output output() {
+        return output;
+    }
+
+    /** Whether sinks lack results of the epochs so far. */
+    boolean isWithholding() {
+        return output != EpochRecord.Output.COMPLETE;
+    }
+
+    /** The size of the withheld rows of the sinks that need their epochs in memory. */
+    long withheldBytesForHeap() {
+        return writers.stream()
+                .filter(writer -> !takesLargeEpochs(writer))
+                .mapToLong(writer -> Objects.requireNonNull(writer.sink()).withheldBytes())
+                .sum();
+    }
+
+    /** Whether a row fails in an operator, so that the results are not the query's answer. */
+    boolean hasUncomputedRows() {
+        return leftOutCounts.isAnyUncomputed();
     }
 
     /** The first half of an epoch; rows for other slices are in their outboxes until {@link #endEpoch}. */
@@ -249,7 +338,7 @@ public final class Dataflow implements AutoCloseable {
         }
         setClock(epoch, processingTimeMillis);
         for (Input input : inputs) {
-            instances.ofSplit(input.source(), input.split()).enqueue(0, input.rows());
+            instances.ofSplit(input.source(), input.split()).enqueue(input);
         }
         instances.removeEndedSplits();
         planTasksIfStale();
@@ -289,6 +378,9 @@ public final class Dataflow implements AutoCloseable {
         watch.beginEpoch();
         clock.epoch = epoch;
         clock.processingTimeMillis = processingTimeMillis;
+        viewClock.epoch = epoch;
+        viewClock.processingTimeMillis = prepared == null ? processingTimeMillis : prepared.viewClockMillis();
+        prepared = null;
     }
 
     void setWakesIdleSplits(boolean wakes) {
@@ -302,6 +394,11 @@ public final class Dataflow implements AutoCloseable {
     /** By table, how many rows an error leaves out of it after the last epoch; only tables that have such rows. From any thread. */
     public Map<String, Long> leftOutRows() {
         return leftOutCounts.byTable();
+    }
+
+    /** The same for the events that have become dead letters, and were not sent again with success. */
+    public Map<String, Long> lostEvents() {
+        return leftOutCounts.lostByTable();
     }
 
     /** The rows of the last epoch that could not be computed. */
@@ -365,15 +462,14 @@ public final class Dataflow implements AutoCloseable {
 
     /** Takes what the record of the next epoch says about splits and answers, and gives the rows for {@link #runEpoch}. */
     List<Input> prepare(EpochRecord epoch, List<SourceFeeds.TakenBatch> batches) {
-        epoch.opened()
-                .forEach(each -> openSplit(each.split().source(), each.split().split()));
+        epoch.opened().forEach(this::openSplit);
         List<Input> inputs = new ArrayList<>();
         for (SourceFeeds.TakenBatch each : batches) {
             instances.countUndecodable(each);
             if (each.batch().rows() != null) {
                 var unused = instances.ofSplit(each.source(), each.batch().split()); // it may get answers below
                 inputs.add(new Input(
-                        each.source(), each.batch().split(), each.batch().rows()));
+                        each.source(), each.batch().split(), each.batch().rows(), each.batch()));
             }
         }
         for (EpochRecord.SourceWatermark watermark : epoch.watermarks()) {
@@ -387,6 +483,7 @@ public final class Dataflow implements AutoCloseable {
         clock.isLoadingTables = TableLoading.isMarked(epoch);
         clock.wakesIdleSplits = epoch.wakesIdleSplits();
         parts.giveAnswers(epoch.answers());
+        prepared = epoch;
         return inputs;
     }
 
@@ -413,6 +510,13 @@ public final class Dataflow implements AutoCloseable {
             asking = Arrays.stream(all)
                     .filter(instance -> instance.calls() != null)
                     .toList();
+            writers = Arrays.stream(all)
+                    .filter(instance -> instance.sink() != null)
+                    .toList();
+            Map<Boolean, List<Instance>> byClock =
+                    Arrays.stream(all).collect(Collectors.partitioningBy(instance -> instance.clock() == viewClock));
+            followingClock = byClock.getOrDefault(true, List.of());
+            others = byClock.getOrDefault(false, List.of());
             plannedChanges = instances.changes();
         }
     }
@@ -433,6 +537,10 @@ public final class Dataflow implements AutoCloseable {
                 rows += task.pendingRows();
             }
         }
+        run(due, rows);
+    }
+
+    private void run(List<Workers.Homed> due, long rows) {
         if (due.size() > 1 && rows >= MIN_ROWS_FOR_PARALLEL && workers.isParallel()) {
             workers.run(due);
         } else {
@@ -499,11 +607,27 @@ public final class Dataflow implements AutoCloseable {
 
     /** When an epoch is due though no row comes, in processing time; Long.MAX_VALUE: never. */
     public long nextTimerMillis() {
+        return Math.min(nextViewTimerMillis(), nextProcessingTimerMillis());
+    }
+
+    /** The part of that which depends on the view clock: when the results cease to be right although no row comes. */
+    long nextViewTimerMillis() {
         planTasksIfStale();
+        return nextTimerMillis(followingClock);
+    }
+
+    private static long nextTimerMillis(List<Instance> some) {
         long next = Long.MAX_VALUE;
-        for (Instance instance : all) {
-            next = Math.min(next, instance.nextTimerMillis());
+        for (int i = 0; i < some.size(); i++) {
+            next = Math.min(next, some.get(i).nextTimerMillis());
         }
+        return next;
+    }
+
+    /** The other part. */
+    long nextProcessingTimerMillis() {
+        planTasksIfStale();
+        long next = nextTimerMillis(others);
         if (clock.processingTimeMillis != Long.MIN_VALUE) {
             for (GraphNode.SinkNode node : graph.sinks()) {
                 long interval = node.sink().timeIntervalMillis();
@@ -536,8 +660,12 @@ public final class Dataflow implements AutoCloseable {
 
     /** Begins to take the state while epochs go on. */
     Capture capture() {
-        StateOutput own =
-                parts.ofDataflow(clock.epoch, clock.processingTimeMillis, randomKey, endedSources, instances.shards());
+        StateOutput own = parts.ofDataflow(
+                clock.epoch,
+                clock.processingTimeMillis,
+                randomKey,
+                endedSources,
+                new StateParts.Tail(instances.shards(), viewClock.processingTimeMillis));
         return new Capture(graph, parts, own, clock.epoch, instances.byNode(), instances.exchanges());
     }
 
@@ -571,7 +699,10 @@ public final class Dataflow implements AutoCloseable {
                 for (int left = part.readInt(); left > 0; left--) {
                     endedSources.add(parts.node(part.readUTF()));
                 }
-                instances.useShards(StateParts.readShards(part));
+                StateParts.Tail tail = StateParts.Tail.read(part, clock.processingTimeMillis);
+                viewClock.epoch = clock.epoch;
+                viewClock.processingTimeMillis = tail.viewClockMillis();
+                instances.useShards(tail.shards());
             }
             case PartKinds.EXCHANGE -> parts.restoreExchange(part);
             case PartKinds.INSTANCE,
@@ -588,6 +719,11 @@ public final class Dataflow implements AutoCloseable {
     /** The clock of the last epoch; Long.MIN_VALUE before the first. */
     long clockMillis() {
         return clock.processingTimeMillis;
+    }
+
+    /** The view clock of the last epoch; Long.MIN_VALUE before the first. */
+    long viewClockMillis() {
+        return viewClock.processingTimeMillis;
     }
 
     /** Whether no instance is ahead of the last epoch, as some are for a moment after a restart: no snapshot may be taken then. */

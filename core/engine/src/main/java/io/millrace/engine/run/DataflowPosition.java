@@ -35,7 +35,11 @@ public record DataflowPosition(long epoch, long clockMillis, String randomKey, i
         for (int left = part.readInt(); left > 0; left--) {
             var unused = part.readUTF();
         }
-        return new DataflowPosition(epoch, clockMillis, HexFormat.of().formatHex(key), StateParts.readShards(part));
+        return new DataflowPosition(
+                epoch,
+                clockMillis,
+                HexFormat.of().formatHex(key),
+                StateParts.Tail.read(part, clockMillis).shards());
     }
 
     public DataflowPosition withShards(int count) {
@@ -50,6 +54,11 @@ public record DataflowPosition(long epoch, long clockMillis, String randomKey, i
     /** As a part of a snapshot. */
     public StateOutput toPart(Graph graph) {
         return new StateParts(graph, List.of(), List.of())
-                .ofDataflow(epoch, clockMillis, new RandomKey(HexFormat.of().parseHex(randomKey)), List.of(), shards);
+                .ofDataflow(
+                        epoch,
+                        clockMillis,
+                        new RandomKey(HexFormat.of().parseHex(randomKey)),
+                        List.of(),
+                        new StateParts.Tail(shards, clockMillis));
     }
 }

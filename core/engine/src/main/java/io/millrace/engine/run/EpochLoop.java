@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>poll</b> readers decode ahead into {@link SourceFeeds}
  *   <li><b>cut</b> an epoch takes what is there ({@link io.millrace.engine.epoch.EpochCut}), under one clock
  *   <li><b>run</b> the {@link Dataflow} runs it, level by level
- *   <li><b>commit</b> the {@link Committer} delivers it while the next one runs
+ *   <li><b>commit</b> the {@link Committer} delivers it while the next one runs, unless the {@link OutputGate} withholds its results
  * </ol>
  *
  * <p>What an epoch takes depends on the {@link Phase}. All work is done in {@link #step}, which a job of the {@link Scheduler} calls. So a test can run
@@ -67,6 +68,7 @@ public final class EpochLoop implements AutoCloseable {
     private final SplitAlignment alignment;
     private final TableLoading loading;
     private final CatchUp catchUp;
+    private final OutputGate gate;
     private final Committer committer;
     private final LoopCounters counters;
 
@@ -76,12 +78,12 @@ public final class EpochLoop implements AutoCloseable {
     private volatile @Nullable Switchover switchover;
 
     private @Nullable Resumed resumed;
-
     /** The epochs that have to be run again. */
     private final Queue<EpochRecord> recorded = new ArrayDeque<>();
 
     private volatile Phase phase = Phase.REPLAYING;
     private volatile boolean settles;
+
     private long epoch;
 
     public EpochLoop(String name, Graph linked, PipelineSettings settings) {
@@ -101,6 +103,7 @@ public final class EpochLoop implements AutoCloseable {
         this.alignment = new SplitAlignment(graph);
         this.committer = new Committer(name, graph, settings.deadLetters(), settings.clock(), feeds::fail);
         this.catchUp = new CatchUp(graph, feeds, clock.steadyMillis());
+
         this.pacing = new SourcePacing(Pacer.OF_PROCESS, graph, settings);
         this.readers = new SourceReaders(graph, feeds, pacing);
         this.largeSteps = new LargeSteps(
@@ -108,6 +111,7 @@ public final class EpochLoop implements AutoCloseable {
                 StepAdmission.OF_PROCESS.ticket(
                         name, bytes -> dataflow.stateMemory().holdInput(bytes, !catchUp.isInSight())));
         this.cuts = new OrdinaryCuts(name, graph, feeds, pace, pacing, largeSteps, settings);
+        this.gate = new OutputGate(name, graph, cuts, () -> dataflow);
         this.counters = new LoopCounters(graph, feeds, committer, dataflow);
         this.loading = new TableLoading(graph, feeds, catchUp);
     }
@@ -136,6 +140,9 @@ public final class EpochLoop implements AutoCloseable {
         }
         if (cuts.takesTransactions()) {
             dataflow.sendNetChanges();
+        }
+        if (cuts.isAligned() && (resumed == null || (switchover != null && switchover.isPending()))) {
+            gate.beginLoad();
         }
         if (!isBounded()) {
             cuts.joinTimeline();
@@ -214,7 +221,7 @@ public final class EpochLoop implements AutoCloseable {
                         : Scheduler.NEVER;
             }
             case BOUNDED -> feeds.hasChanged() ? 0 : Scheduler.afterMillis(AlignedCuts.LOOK_MILLIS);
-            case RUNNING -> cuts.idleNanos();
+            case RUNNING -> gate.needsEpoch(hasCaughtUp()) && !cuts.isHeldUp() ? 0 : cuts.idleNanos();
             case FILLING, RELEASING, CORRECTING, REFILLING, WAITING, REPLACING, ENDED, FINISHED, CLOSED -> 0;
         };
         return nanos == 0 ? 0 : Math.min(nanos, untilTimerNanos());
@@ -251,7 +258,8 @@ public final class EpochLoop implements AutoCloseable {
         long now = clock.steadyMillis();
         long millis =
                 chore <= now ? 0 : Math.min(chore - now, catchUp.isInSight() ? Long.MAX_VALUE : CatchUp.LOOK_MILLIS);
-        long timer = cuts.isHeldUp() ? Long.MAX_VALUE : dataflow.nextTimerMillis();
+        millis = Math.min(millis, gate.probeIfDue(catchUp.isInSight()));
+        long timer = cuts.isHeldUp() ? Long.MAX_VALUE : gate.nextTimerMillis();
         if (timer != Long.MAX_VALUE) {
             millis = Math.min(millis, Math.min(MAX_TIMER_WAIT_MILLIS, clock.millisUntil(timer)));
         }
@@ -278,7 +286,7 @@ public final class EpochLoop implements AutoCloseable {
     /** The phase that follows a step after the replay, unless the pipeline has ended. */
     private Phase nextPhase() {
         Switchover steps = switchover;
-        Phase next = steps == null ? Phase.RUNNING : steps.phase(epoch, cuts.hasInputEnded() || catchUp.isInSight());
+        Phase next = steps == null ? Phase.RUNNING : steps.phase(epoch, hasCaughtUp() && gate.isOpen());
         if (next == Phase.REFILLING && phase == Phase.RUNNING && !cuts.hasInputEnded() && cuts.isBetweenPoints()) {
             return Phase.RUNNING;
         }
@@ -292,13 +300,17 @@ public final class EpochLoop implements AutoCloseable {
         return cuts.hasInputEnded() ? Phase.WAITING : Phase.RUNNING;
     }
 
+    private boolean hasCaughtUp() {
+        return cuts.hasInputEnded() || catchUp.isInSight();
+    }
+
     private Phase replay() {
         EpochRecord again = recorded.element();
         List<SourceFeeds.TakenBatch> batches = largeSteps.admitsReplay(recorded) ? feeds.takeAgain(again) : null;
         if (batches != null) {
             Objects.requireNonNull(lasting).verify(again, batches);
             recorded.remove();
-            runEpoch(again, batches, null, List.of());
+            runEpoch(again, batches, null, List.of(), again::output);
         }
         dataflow.stateMemory().relieve();
         return Phase.REPLAYING;
@@ -312,6 +324,10 @@ public final class EpochLoop implements AutoCloseable {
             epoch = lasting.nextEpoch() - 1;
             StateCalls.run(stateFolder(), () -> switchover().resume(dataflow.epoch(), epoch + 1));
             dataflow.follow(lasting.holds().transition());
+        }
+        gate.endReplay();
+        if (switchover != null && switchover.phase(epoch, false) == Phase.FILLING) {
+            gate.beginLoad();
         }
         return nextPhase();
     }
@@ -329,20 +345,20 @@ public final class EpochLoop implements AutoCloseable {
         List<Dataflow.Staged> rows =
                 StateCalls.call(stateFolder(), () -> switchover().step(phase, epoch));
         if (rows != null) {
-            runEpoch(
-                    new EpochRecord(
-                            epoch + 1,
-                            clock.unchangedMillis(),
-                            List.of(),
-                            List.of(),
-                            List.of(),
-                            List.of(),
-                            List.of(),
-                            loading.mark(List.of(), false),
-                            false),
+            long clockMillis = clock.unchangedMillis();
+            EpochRecord record = new EpochRecord(
+                    epoch + 1,
+                    clockMillis,
                     List.of(),
-                    null,
-                    rows);
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    loading.mark(List.of(), false),
+                    false,
+                    dataflow.viewClockMillis() == Long.MIN_VALUE ? clockMillis : dataflow.viewClockMillis(),
+                    EpochRecord.Output.COMPLETE);
+            runEpoch(record, List.of(), null, rows, () -> decide(record, false));
             cuts.extendLastCut(epoch);
             if (!rows.isEmpty()) {
                 committer.flush(); // a replay does not repeat corrections, so they have to be safe before the release
@@ -367,8 +383,15 @@ public final class EpochLoop implements AutoCloseable {
 
     private Phase runOrdinary() {
         loading.look(clock.steadyMillis());
-        boolean isTimerDue = isTimerDue();
+        gate.followTimeline(
+                resumed == null && (switchover == null || !switchover.hadBounds()), settings.clock(), feeds::signal);
+        boolean isTimerDue = isTimerDue() || gate.needsEpoch(hasCaughtUp());
         AlignedCuts.Step step = cuts.next(isTimerDue, catchUp.isInSight());
+        if (step != null) {
+            gate.take(step);
+            isTimerDue |= gate.needsEpoch(hasCaughtUp());
+        }
+        var unused = gate.probeIfDue(catchUp.isInSight()); // also when epochs follow each other without a pause
         boolean mayOmit = !isTimerDue && !loading.isLoading() && !committer.isDelivering();
         if (step != null && !(mayOmit && cuts.publishIfUnchanged(step, epoch))) {
             runEpoch(step, false);
@@ -383,7 +406,7 @@ public final class EpochLoop implements AutoCloseable {
     }
 
     private boolean isTimerDue() {
-        return dataflow.nextTimerMillis() <= clock.processingTimeMillis() || loading.needsEpoch();
+        return gate.nextTimerMillis() <= clock.processingTimeMillis() || loading.needsEpoch();
     }
 
     /** What is done between the epochs that take input, whether or not one has run. */
@@ -398,13 +421,20 @@ public final class EpochLoop implements AutoCloseable {
         }
         boolean isWhole = !cuts.isWithinTransaction();
         catchUp.look(taken, epoch, now, isWhole && (catchUp.isInSight() || cuts.hasTakenCaughtUpTables()));
-        if (catchUp.isInSight()) {
+        if (catchUp.isInSight() || taken.allFinished()) {
             cuts.caughtUp();
         }
-        if (catchUp.isInSight() && isWhole && lasting != null && phase == Phase.RUNNING && !isWarmUp()) {
+        if (catchUp.isInSight()
+                && isWhole
+                && gate.isOpen()
+                && lasting != null
+                && phase == Phase.RUNNING
+                && !isWarmUp()) {
             committer.caughtUp();
         }
-        if (!taken.allFinished() || awaitsClock()) {
+        if (!taken.allFinished()
+                || awaitsClock()
+                || (phase == Phase.RUNNING && !gate.mayEnd(settings.alignment() != null))) {
             return nextPhase();
         }
         cuts.endInput();
@@ -444,28 +474,37 @@ public final class EpochLoop implements AutoCloseable {
         List<EpochRecord.Opened> opened = taken.opened().stream()
                 .filter(each -> lasting == null || !lasting.isKnown(each.split()))
                 .toList();
-        runEpoch(
-                new EpochRecord(
-                        epoch + 1,
-                        clock.processingTimeMillis(),
-                        opened,
-                        taken.ranges(),
-                        taken.finishedSplits(),
-                        taken.finishedSources(),
-                        List.of(),
-                        loading.mark(step.watermarks(), taken.allFinished() || endsLoading),
-                        dataflow.instances().endsIdleness(taken.batches())),
-                taken.batches(),
-                step.cut(),
-                List.of());
+        long nowMillis = clock.processingTimeMillis();
+        EpochRecord record = new EpochRecord(
+                epoch + 1,
+                nowMillis,
+                opened,
+                taken.ranges(),
+                taken.finishedSplits(),
+                taken.finishedSources(),
+                List.of(),
+                loading.mark(step.watermarks(), taken.allFinished() || endsLoading),
+                dataflow.instances().endsIdleness(taken.batches()),
+                gate.viewClockMillis(nowMillis),
+                EpochRecord.Output.COMPLETE);
+        boolean hasCaughtUp = phase == Phase.RUNNING && (hasCaughtUp() || taken.allFinished());
+        runEpoch(record, taken.batches(), step.cut(), List.of(), () -> decide(record, hasCaughtUp));
     }
 
-    /** @param corrections delivered with the rows that the epoch computes */
+    private EpochRecord.Output decide(EpochRecord record, boolean hasCaughtUp) {
+        return gate.decide(record, hasCaughtUp, isBounded() || (holds != null && holds.areAllHeld(record.epoch())));
+    }
+
+    /**
+     * @param corrections delivered with the rows that the epoch computes
+     * @param output says what becomes of those, when the operators have run
+     */
     private void runEpoch(
             EpochRecord record,
             List<SourceFeeds.TakenBatch> batches,
             @Nullable Cut cut,
-            List<Dataflow.Staged> corrections) {
+            List<Dataflow.Staged> corrections,
+            Supplier<EpochRecord.Output> output) {
         long startNanos = System.nanoTime();
         if (lasting != null) {
             lasting.beforeEpoch();
@@ -478,10 +517,10 @@ public final class EpochLoop implements AutoCloseable {
         }
         clock.ranAt(record.processingTimeMillis());
         epoch = record.epoch();
-        List<Dataflow.Staged> staged = compute(record, inputs);
+        List<Dataflow.Staged> staged = compute(record, inputs, output);
         Dataflow.Staged.addAll(corrections, staged);
         List<EpochRecord.Answers> answers = dataflow.takeAnswers();
-        EpochRecord ran = answers.isEmpty() ? record : record.with(answers);
+        EpochRecord ran = record.with(answers.isEmpty() ? record.answers() : answers, dataflow.output());
         if (alignment.isAsked() && !isBounded() && !loading.isLoading()) {
             feeds.holdBack(alignment.splitsAhead(dataflow.splitCounters()));
         }
@@ -491,10 +530,12 @@ public final class EpochLoop implements AutoCloseable {
             lasting.took(record, rows);
         }
         List<Dataflow.SinkTime> times = dataflow.sinkTimes();
-        Runnable publish = cuts.onCommit(cut, epoch, times);
-        OutputSize output = OutputSize.of(staged);
+        List<RejectedRow> rejected = dataflow.takeRejected();
+        gate.ran(rows, rejected);
+        Runnable publish = phase == Phase.REPLAYING ? () -> {} : gate.onCommit(cut, epoch, times);
+        OutputSize size = OutputSize.of(staged);
         // The input stays until the delivery too, for its dead letters.
-        long heldBytes = output.bytes()
+        long heldBytes = size.bytes()
                 + batches.stream().mapToLong(each -> each.batch().sizeBytes()).sum();
         undelivered.add(heldBytes);
         Runnable onArrival = () -> {
@@ -503,20 +544,21 @@ public final class EpochLoop implements AutoCloseable {
             publish.run();
         };
         committer.deliver(
-                new Committer.Delivery(ran, staged, times, batches, dataflow.takeRejected(), onArrival),
+                new Committer.Delivery(ran, staged, times, batches, rejected, onArrival),
                 undelivered.isFull() && undelivered.bytes() > Limits.BATCH_BYTES
                         ? Limits.COMMITS_IN_FLIGHT
-                        : output.permits(HEAP_BYTES));
+                        : size.permits(HEAP_BYTES));
         int before = pace.rows();
-        pace.ran(startNanos, rows, output, !committer.hasRoom());
+        pace.ran(startNanos, rows, size, !committer.hasRoom());
         if (pace.rows() != before) {
             feeds.readAhead(pace.rows());
         }
     }
 
-    private List<Dataflow.Staged> compute(EpochRecord record, List<Dataflow.Input> inputs) {
+    private List<Dataflow.Staged> compute(
+            EpochRecord record, List<Dataflow.Input> inputs, Supplier<EpochRecord.Output> output) {
         try {
-            return dataflow.runEpoch(record.epoch(), record.processingTimeMillis(), inputs, feeds::wakeReaders);
+            return dataflow.runEpoch(record.epoch(), record.processingTimeMillis(), inputs, feeds::wakeReaders, output);
         } catch (MemoryFullException e) {
             throw MemoryShare.outgrown(dataflow.counters(), counters.nodes());
         }
@@ -532,9 +574,10 @@ public final class EpochLoop implements AutoCloseable {
         }
     }
 
-    /** The other pipelines that it has been waiting for, for people; null if none. */
+    /** What it has been waiting for, besides its sources and sinks, for people; null if nothing. */
     public @Nullable String waitingFor() {
-        return cuts.waitingFor();
+        OutputGate.Failure failure = gate.failure();
+        return failure.exists() ? "the correction of " + failure.describe() : cuts.waitingFor();
     }
 
     /** Whether it waits for the rows of a pipeline before it. */
@@ -550,7 +593,8 @@ public final class EpochLoop implements AutoCloseable {
     /** Whether a warm-up has come so close to the version that runs that it can replace it. */
     public boolean isWarm() {
         Switchover steps = switchover;
-        return steps != null && (steps.isWarm() || (!steps.hadBounds() && catchUp.isOver(lastEpochCommitted())));
+        return steps != null
+                && (steps.isWarm() || (!steps.hadBounds() && catchUp.isOver(lastEpochCommitted()) && gate.isAnswer()));
     }
 
     /** Whether readers see its rows in its served tables. From any thread. */
@@ -631,7 +675,12 @@ public final class EpochLoop implements AutoCloseable {
     }
 
     public Map<String, Long> leftOutRows() {
-        return dataflow.leftOutRows();
+        return gate.failure().rows();
+    }
+
+    /** By table, how many events it lacks because they are dead letters. */
+    public Map<String, Long> lostEvents() {
+        return dataflow.lostEvents();
     }
 
     public long epochsCommitted() {
@@ -657,8 +706,10 @@ public final class EpochLoop implements AutoCloseable {
     private boolean isCatchingUp() {
         Switchover steps = switchover;
         return steps == null
-                ? !catchUp.isOver(committer.lastEpochCommitted())
-                : !committer.hasCaughtUp() || steps.isPending();
+                ? !catchUp.isOver(committer.lastEpochCommitted()) || !gate.isLoaded(committer.lastEpochCommitted())
+                : !(committer.hasCaughtUp()
+                                || (catchUp.isInSight() && gate.failure().exists()))
+                        || steps.isPending();
     }
 
     /** The readers, for a test that runs them itself. */
@@ -688,6 +739,7 @@ public final class EpochLoop implements AutoCloseable {
         phase = Phase.CLOSED;
         readers.stop();
         committer.interrupt();
+        gate.close();
         cuts.close(last == Phase.FINISHED);
         List<Runnable> steps = new ArrayList<>();
         steps.addAll(List.of(largeSteps::end, readAhead::close, undelivered::close, dataflow::close));

@@ -28,7 +28,7 @@ public final class FillSchedule {
         for (Instance instance : instances) {
             String key = graph.keys().get(instance.node().index());
             if (part == 0 && !fill.idle().contains(key) && !instance.hasSeenEpoch()) {
-                instance.leftOut().clear(); // it gets all its rows again
+                instance.leftOut().reset();
             }
             if (part >= 0
                     && fill.emitting().contains(key)

@@ -4,6 +4,8 @@ import io.millrace.data.Batch;
 import io.millrace.data.BatchCodec;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Idleness;
+import io.millrace.dataflow.SourceBatch;
+import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
@@ -94,7 +96,7 @@ public final class GraphSlice implements AutoCloseable {
     /** The graph's sources and sinks are not used. */
     public GraphSlice(Graph graph, Setup setup, MemoryBudget budget, BatchCodec codec, Log log) {
         this.log = log;
-        this.graph = graph.withSinks(node -> new MutedSink());
+        this.graph = graph.withSinks(node -> new MutedSink(node.sink()));
         this.id = setup.id();
         this.placement = new Placement(setup.level(), setup.lanes());
         this.dataflow = new Dataflow(
@@ -147,6 +149,16 @@ public final class GraphSlice implements AutoCloseable {
     public void add(int source, String split, Batch rows) {
         var unused = instances.ofSplit(source, split);
         inputs.add(new Dataflow.Input(source, split, rows));
+    }
+
+    /** The same with the positions of their events. */
+    void add(int source, SourceBatch events, Batch rows) {
+        var unused = instances.ofSplit(source, events.split());
+        inputs.add(new Dataflow.Input(source, events.split(), rows, events));
+    }
+
+    void openSplit(EpochRecord.Opened opened) {
+        dataflow.openSplit(opened);
     }
 
     /** After the rows of the next epoch, the watermark of all splits of a source moves to this time. */
@@ -263,6 +275,11 @@ public final class GraphSlice implements AutoCloseable {
     /** See {@link Dataflow#leftOutRows}. */
     public Map<String, Long> leftOutRows() {
         return dataflow.leftOutRows();
+    }
+
+    /** See {@link Dataflow#lostEvents}. */
+    public Map<String, Long> lostEvents() {
+        return dataflow.lostEvents();
     }
 
     /** Of the nodes that have instances here. */

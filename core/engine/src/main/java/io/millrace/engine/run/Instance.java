@@ -11,6 +11,7 @@ import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.Output;
 import io.millrace.dataflow.SourceBatch;
+import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphEdge;
@@ -29,6 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +83,10 @@ final class Instance implements OperatorContext, Output {
     private @Nullable Batch current;
 
     private @Nullable Instance currentSender;
+    /** For the instance of a split: the events that are being processed, and the row at which {@link #current} begins in them. */
+    private @Nullable SourceBatch events;
+
+    private int firstRow;
     private final boolean rejects;
     private final MemoryShare memory;
     private final EpochWatch watch;
@@ -103,7 +109,12 @@ final class Instance implements OperatorContext, Output {
     }
 
     /** A batch that waits, since its sender lies on a lower level. */
-    private record Pending(int input, BatchStore.Held batch) {}
+    private record Pending(
+            int input, BatchStore.Held batch, @Nullable SourceBatch events) {
+        Pending(int input, BatchStore.Held batch) {
+            this(input, batch, null);
+        }
+    }
 
     /** Where rows come from: another instance, or an exchange. */
     sealed interface Incoming {
@@ -203,9 +214,20 @@ final class Instance implements OperatorContext, Output {
         runs++;
     }
 
+    /** For the instance of a split that is new: the events before this position are not read. */
+    void startAt(long position) {
+        leftOut.startAt(position);
+        runs++;
+    }
+
     /** Puts a batch of the epoch's input into the inbox. */
     void enqueue(int input, Batch batch) {
         inbox.add(new Pending(input, new BatchStore.Borrowed(batch)));
+    }
+
+    /** The same for the instance of a split, with the events that the rows are of. */
+    void enqueue(Dataflow.Input input) {
+        inbox.add(new Pending(0, new BatchStore.Borrowed(input.rows()), input.events()));
     }
 
     /** The same for a batch that a sender in another slice has emitted. */
@@ -290,21 +312,40 @@ final class Instance implements OperatorContext, Output {
                 nextTimerMillis = operator.nextTimerMillis();
             }
             isActive = false;
-        } catch (MillraceException | MemoryFullException | EpochCanceledException e) {
-            throw e;
-        } catch (OutOfMemoryError e) {
-            throw new MemoryFullException(e);
-        } catch (RuntimeException e) {
-            throw new MillraceException(
-                            ErrorCode.DATA,
-                            node.name() + " failed: " + (e.getMessage() == null ? e.toString() : e.getMessage()),
-                            HINT,
-                            e)
-                    .with("node", node.planNodeId());
+        } catch (RuntimeException | OutOfMemoryError e) {
+            throw explained(e);
         } finally {
             countTime();
             timer = null;
         }
+    }
+
+    /** For the instance of a sink: see {@link OperatorOfSink#output}. */
+    void output(EpochRecord.Output output) {
+        timer = OperatorTimer.start();
+        runs++;
+        try {
+            ((OperatorOfSink) operator).output(output);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            throw explained(e);
+        } finally {
+            countTime();
+            timer = null;
+        }
+    }
+
+    private RuntimeException explained(Throwable e) {
+        if (e instanceof MillraceException || e instanceof MemoryFullException || e instanceof EpochCanceledException) {
+            return (RuntimeException) e;
+        } else if (e instanceof OutOfMemoryError full) {
+            return new MemoryFullException(full);
+        }
+        return new MillraceException(
+                        ErrorCode.DATA,
+                        node.name() + " failed: " + (e.getMessage() == null ? e.toString() : e.getMessage()),
+                        HINT,
+                        e)
+                .with("node", node.planNodeId());
     }
 
     private void countTime() {
@@ -332,13 +373,49 @@ final class Instance implements OperatorContext, Output {
             return;
         }
         for (Pending pending : inbox) {
-            process(pending.input(), pending.batch().take(), null);
+            events = pending.events();
+            if (events == null || events.resent().isEmpty() || events.rowPositions() == null) {
+                process(pending.input(), pending.batch().take(), null);
+            } else {
+                processWithResent(events, pending.batch().take(), events.rowPositions());
+            }
         }
+        events = null;
         inbox.clear();
         for (Incoming sender : incoming) {
             if (sender instanceof Incoming.FromExchange from) {
                 from.exchange().drain(from.shard(), batch -> process(from.input(), batch, null));
             }
+        }
+    }
+
+    /** The rows before a resent event go first, since its original may be among them. */
+    private void processWithResent(SourceBatch batch, Batch rows, long[] positions) {
+        int start = 0;
+        for (SourceBatch.Resent event : batch.resent()) {
+            int first = start;
+            while (first < positions.length && positions[first] < event.position()) {
+                first++;
+            }
+            int end = first;
+            while (end < positions.length && positions[end] == event.position()) {
+                end++;
+            }
+            processRows(rows, start, first);
+            if (first < end && !ignoresInput() && leftOut.takesResent(event.original())) {
+                processRows(rows, first, end);
+            }
+            start = end;
+        }
+        processRows(rows, start, positions.length);
+        isActive = true;
+    }
+
+    private void processRows(Batch rows, int start, int end) {
+        if (start < end) {
+            firstRow = start;
+            process(0, rows.gather(IntStream.range(start, end).toArray(), end - start), null);
+            firstRow = 0;
         }
     }
 
@@ -446,7 +523,30 @@ final class Instance implements OperatorContext, Output {
             rejections.addProvisional(row);
         } else {
             confirm(row, origin);
+            if (role == Role.ORDINARY && !leftOut.follows(row, current)) {
+                lose(origin);
+            }
         }
+    }
+
+    /** Counts an event at the split that it came from, or else here. */
+    private void lose(RejectedRow.@Nullable Origin origin) {
+        Instance first = this;
+        while (origin != null && first.currentSender != null) {
+            first = first.currentSender;
+        }
+        SourceBatch batch = first.events;
+        long[] positions = batch == null ? null : batch.rowPositions();
+        if (origin == null || batch == null || positions == null) {
+            first.leftOut.lose();
+            return;
+        }
+        long position = positions[origin.row()];
+        first.leftOut.lose(batch.resent().stream()
+                .filter(event -> event.position() == position)
+                .mapToLong(SourceBatch.Resent::original)
+                .findFirst()
+                .orElse(position));
     }
 
     private void confirm(FailedRow row, RejectedRow.@Nullable Origin origin) {
@@ -465,7 +565,8 @@ final class Instance implements OperatorContext, Output {
         if (batch == null) {
             return null;
         } else if (node instanceof GraphNode.SourceNode) {
-            return new RejectedRow.Origin(node.index(), batch, emitted);
+            Batch whole = events == null ? null : events.rows();
+            return new RejectedRow.Origin(node.index(), whole == null ? batch : whole, firstRow + emitted);
         }
         int row = operator.inputRow(emitted);
         return row < 0 || currentSender == null ? null : currentSender.originOf(row);
@@ -583,6 +684,8 @@ final class Instance implements OperatorContext, Output {
         return outputWatermarkMillis == Watermarks.END_OF_INPUT
                 && inbox.isEmpty()
                 && leftOut.count() == 0
+                && leftOut.lostEvents() == 0
+                && !(operator instanceof OperatorOfSink sink && sink.hasWithheldRows())
                 && nextTimerMillis == Long.MAX_VALUE
                 && (!ResultsInState.isStateful(node) || operator.stateRows() == 0);
     }

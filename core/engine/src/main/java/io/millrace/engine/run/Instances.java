@@ -262,7 +262,9 @@ final class Instances {
     }
 
     void countUndecodable(SourceFeeds.TakenBatch taken) {
-        if (graph.leftOutRule(taken.source()) != null && taken.batch().hasEvents()) {
+        if (graph.leftOutRule(taken.source()) == null
+                ? !taken.batch().deadLetters().isEmpty()
+                : taken.batch().hasEvents()) {
             ofSplit(taken.source(), taken.batch().split()).countUndecodable(taken.batch());
         }
     }

@@ -73,6 +73,9 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     /** By sink that remembers its epochs, the last one that it had when the pipeline started. */
     private final Map<Integer, Long> remembered;
 
+    /** The first epoch whose results were still withheld at the restart. */
+    private final long firstWithheld;
+
     private volatile @Nullable SavedState saved;
     private final FrontierTracker positions = new FrontierTracker();
     private long nextSnapshotMillis = Long.MIN_VALUE;
@@ -112,6 +115,9 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         this.dataflow = dataflow;
         this.remembered = remembered;
         this.saved = saved;
+        long last = saved == null ? 0 : saved.lastEpoch();
+        long delivered = saved == null ? 0 : EpochRecord.lastDelivered(saved.epochs(), last);
+        this.firstWithheld = delivered < last ? delivered + 1 : Long.MAX_VALUE;
         this.replayCheck = new ReplayCheck(graph, settings.folder(), this::isDelivered);
         this.keeper = new StateKeeper(
                 settings.folder(),
@@ -289,9 +295,10 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
 
     /** Whether no sink needs the rows of an epoch again. One that remembers an earlier epoch may have had no rows in this one. */
     private boolean isDelivered(long epoch) {
-        return graph.sinks().stream()
-                .allMatch(node -> hasArrived(node.index(), epoch)
-                        || (hasArrived(epoch) && !node.sink().gathers()));
+        return epoch < firstWithheld
+                && graph.sinks().stream()
+                        .allMatch(node -> hasArrived(node.index(), epoch)
+                                || (hasArrived(epoch) && !node.sink().gathers()));
     }
 
     /** The epochs to run again have run. */
@@ -469,7 +476,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     /** When {@link #betweenEpochs} is to be called though no epoch is due. */
     long nextTimerMillis() {
         return Math.min(
-                snapshot != null || hasNews() ? nextSnapshotMillis : Long.MAX_VALUE,
+                (snapshot != null && !isCapturePaused()) || hasNews() ? nextSnapshotMillis : Long.MAX_VALUE,
                 dataflow.stateMemory().rowCaches().nextSweepMillis());
     }
 
@@ -501,7 +508,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
             begin(dataflow.epoch() + 1);
             beganMillis = nowMillis;
         }
-        if (snapshot != null) {
+        if (snapshot != null && !isCapturePaused()) {
             if (capture != null) {
                 captureMillis = isLoading() ? 0 : nowMillis - beganMillis;
             }
@@ -540,7 +547,12 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
 
     /** Whether there is something for a snapshot that the one before has not. */
     private boolean hasNews() {
-        return dataflow.epoch() > lastSnapshotEpoch && dataflow.isInStep();
+        return dataflow.epoch() > lastSnapshotEpoch && dataflow.isInStep() && !dataflow.isWithholding();
+    }
+
+    /** Withheld rows are in no snapshot. A restart computes them again, from the state before their first epoch. */
+    private boolean isCapturePaused() {
+        return capture != null && dataflow.isWithholding();
     }
 
     private void begin(long firstEpoch) {
@@ -604,7 +616,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                                 && settings.folder().isFollowed()))) {
             return;
         }
-        if (snapshot != null) { // one that was begun, perhaps after the very last epoch
+        if (snapshot != null && !isCapturePaused()) { // one that was begun, perhaps after the very last epoch
             finishNow(dataflow.epoch());
         }
         if (hasNews()) {

@@ -21,11 +21,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The rows that one instance leaves out at present because of an error. They are part of its state, and stay in memory. */
+/** The rows that one instance leaves out at present because of an error, and its {@link LostEvents}. They are part of its state, and stay in memory. */
 final class LeftOutRows {
     private static final int VERSION = 1;
     private static final int VERSION_WITH_UNDECODABLE_KEYS = 2;
 
+    private static final int VERSION_WITH_LOST_EVENTS = 3;
+
+    private final LostEvents lost = new LostEvents();
     private final @Nullable LeftOutRule rule;
     private final Runnable onChange;
 
@@ -50,6 +53,44 @@ final class LeftOutRows {
         return count;
     }
 
+    long lostEvents() {
+        return lost.count();
+    }
+
+    /** Whether a snapshot needs nothing of it. */
+    boolean isEmpty() {
+        return count == 0 && lost.isEmpty();
+    }
+
+    /** A row has failed that no later one can correct, and that cannot be traced to one event. */
+    void lose() {
+        lost.add();
+        onChange.run();
+    }
+
+    /** For the instance of a split: the event at this position has failed. */
+    void lose(long position) {
+        if (rule == null) {
+            lost.add(position);
+        } else {
+            lost.add();
+        }
+        onChange.run();
+    }
+
+    /** For the instance of a split: whether it lacks the event that another one repeats. Repeating the newest row of a key does no harm. */
+    boolean takesResent(long original) {
+        onChange.run();
+        return rule != null || lost.replace(original);
+    }
+
+    /** For the instance of a split: it reads from this position on. */
+    void startAt(long position) {
+        if (rule == null) {
+            lost.startAt(position);
+        }
+    }
+
     /** @param input the batch that is being processed, if any */
     void reject(FailedRow row, @Nullable Batch input) {
         if (rule instanceof LeftOutRule.ByRetraction) {
@@ -61,10 +102,18 @@ final class LeftOutRows {
     }
 
     /** A row of the batch that is being processed has failed. */
-    void reject(Batch input, int row) {
+    private void reject(Batch input, int row) {
         if (rule instanceof LeftOutRule.ByKey && Batch.isAddition(input.rowKind(row))) {
             failed.set(row);
         }
+    }
+
+    /** A sink's writer has refused a row. */
+    void refuse(Batch input, int row) {
+        if (rule == null) {
+            lose();
+        }
+        reject(input, row);
     }
 
     /** Whether it would learn that this row is corrected or deleted. */
@@ -105,11 +154,15 @@ final class LeftOutRows {
         setCount((long) table.size() + undecodableKeys.size());
     }
 
-    /** For a source that {@linkplain io.millrace.dataflow.Source#deletesUndecodableRows deletes} the rows that it cannot decode. */
+    /** For the instance of a split. With a rule, its source {@linkplain io.millrace.dataflow.Source#deletesUndecodableRows deletes} the rows that it cannot decode. */
     void decoded(SourceBatch batch) {
+        if (rule == null) {
+            batch.deadLetters().forEach(letter -> loseUndecodable(letter, batch));
+            return;
+        }
         Batch rows = batch.rows();
         long[] positions = rows == null ? new long[0] : batch.rowPositions();
-        if (rule == null || positions == null) {
+        if (positions == null) {
             return;
         }
         int before = undecodableKeys.size();
@@ -130,7 +183,23 @@ final class LeftOutRows {
         }
     }
 
-    void clear() {
+    /** The original of a resent event is lost already. */
+    private void loseUndecodable(DeadLetter letter, SourceBatch batch) {
+        if (letter.partition() < 0) {
+            lose();
+        } else if (batch.resent().stream().noneMatch(event -> event.position() == letter.offset())) {
+            lose(letter.offset());
+        }
+    }
+
+    /** It gets all its rows again. */
+    void reset() {
+        lost.clear();
+        onChange.run();
+        clear();
+    }
+
+    private void clear() {
         undecodableKeys.clear();
         failed.clear();
         keys = null;
@@ -144,11 +213,16 @@ final class LeftOutRows {
         }
     }
 
-    /** Bytes: version, the {@link #form} (UTF), the count (long), and the keys if the rows are counted by key; in version 2, then the undecodable keys. Only while there are any. */
+    /** Bytes: version, the {@link #form} (UTF), the count (long), and the keys if the rows are counted by key; in version 2, then the undecodable keys; in version 3, the {@link LostEvents} follow the version. */
     byte[] snapshot() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(undecodableKeys.isEmpty() ? VERSION : VERSION_WITH_UNDECODABLE_KEYS);
+            if (lost.isEmpty()) {
+                out.writeByte(undecodableKeys.isEmpty() ? VERSION : VERSION_WITH_UNDECODABLE_KEYS);
+            } else {
+                out.writeByte(VERSION_WITH_LOST_EVENTS);
+                lost.write(out);
+            }
             out.writeUTF(form());
             out.writeLong(count);
             if (rule instanceof LeftOutRule.ByKey byKey) {
@@ -163,25 +237,41 @@ final class LeftOutRows {
 
     /** Starts from zero if there are no bytes, or if they were written under another rule. */
     void restore(byte[] bytes) throws IOException {
-        if (bytes.length == 0 || rule == null) {
+        if (bytes.length == 0) {
             return;
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         int version = in.readUnsignedByte();
-        if (version != VERSION && version != VERSION_WITH_UNDECODABLE_KEYS) {
-            throw new IOException("left-out rows of version " + version + "; this program reads up to "
-                    + VERSION_WITH_UNDECODABLE_KEYS);
+        if (version < VERSION || version > VERSION_WITH_LOST_EVENTS) {
+            throw new IOException(
+                    "left-out rows of version " + version + "; this program reads up to " + VERSION_WITH_LOST_EVENTS);
+        } else if (version == VERSION_WITH_LOST_EVENTS) {
+            lost.read(in);
+            onChange.run();
         }
-        if (in.readUTF().equals(form())) {
+        if (rule != null && in.readUTF().equals(form())) {
             setCount(in.readLong());
             if (rule instanceof LeftOutRule.ByKey byKey) {
                 keys = new KeyTable(byKey.types());
                 keys.restore(in);
             }
-            while (version == VERSION_WITH_UNDECODABLE_KEYS && in.available() > 0) {
+            while (version >= VERSION_WITH_UNDECODABLE_KEYS && in.available() > 0) {
                 undecodableKeys.add(new String(LengthPrefixed.read(in), StandardCharsets.ISO_8859_1));
             }
         }
+    }
+
+    /** Whether these bytes of a snapshot have rows that a later change can correct. */
+    static boolean hasRows(byte[] snapshot) throws IOException {
+        if (snapshot.length == 0) {
+            return false;
+        }
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot));
+        if (in.readUnsignedByte() == VERSION_WITH_LOST_EVENTS) {
+            new LostEvents().read(in);
+        }
+        var unused = in.readUTF();
+        return in.readLong() > 0;
     }
 
     private String form() {

@@ -12,6 +12,17 @@ import org.jspecify.annotations.Nullable;
 final class MutedSink implements Sink {
     private record Dropped(long rows) implements StagedOutput {}
 
+    private final boolean takesLargeEpochs;
+
+    MutedSink(Sink replaced) {
+        this.takesLargeEpochs = replaced.takesLargeEpochs();
+    }
+
+    @Override
+    public boolean takesLargeEpochs() {
+        return takesLargeEpochs;
+    }
+
     @Override
     public void open() {}
 

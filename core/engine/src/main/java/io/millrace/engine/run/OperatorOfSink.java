@@ -6,15 +6,18 @@ import io.millrace.dataflow.Output;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.dataflow.StatelessOperator;
+import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.operators.UpdatePairs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A writer of a sink, driven like an operator; stages what it has at the end of an epoch. */
+/** A writer of a sink, driven like an operator; stages what it has at the end of an epoch. Where results may be withheld, that waits for {@link #output}. */
 final class OperatorOfSink implements StatelessOperator {
     private final BooleanSupplier keepsRows;
     private final Supplier<@Nullable NetChanges> netChanges;
@@ -25,6 +28,10 @@ final class OperatorOfSink implements StatelessOperator {
     private final LeftOutRows leftOut;
     private final BatchQueue unfolded;
     private final List<Batch> kept = new ArrayList<>();
+    /** Null if its rows are never withheld. */
+    private final @Nullable Supplier<WithheldRows> withholding;
+
+    private @Nullable WithheldRows withheld;
     private boolean hasRetractions;
     private SinkWriter writer;
     private @Nullable StagedOutput staged;
@@ -36,7 +43,9 @@ final class OperatorOfSink implements StatelessOperator {
             BooleanSupplier keepsRows,
             Supplier<@Nullable NetChanges> netChanges,
             BatchStore store,
+            @Nullable Supplier<WithheldRows> withholding,
             LeftOutRows leftOut) {
+        this.withholding = withholding;
         this.keyFolding = KeyFolding.of(rows);
         this.leftOut = leftOut;
         this.store = store;
@@ -63,7 +72,7 @@ final class OperatorOfSink implements StatelessOperator {
                 unfolded.accept(changed);
                 hasRetractions |= changed.rowKinds() != null;
             }
-        } else if (netChanges.get() == null) {
+        } else if (netChanges.get() == null && withholding == null) {
             write(batch);
         } else {
             unfolded.accept(batch);
@@ -71,7 +80,7 @@ final class OperatorOfSink implements StatelessOperator {
     }
 
     private void write(Batch batch) {
-        writer.write(batch, row -> leftOut.reject(batch, row));
+        writer.write(batch, row -> leftOut.refuse(batch, row));
         leftOut.processed(batch);
         if (keepsRows.getAsBoolean()) {
             kept.add(batch);
@@ -80,16 +89,75 @@ final class OperatorOfSink implements StatelessOperator {
 
     @Override
     public void endEpoch(Output output) {
-        NetChanges folding = netChanges.get();
-        if (keyFolding != null && hasRetractions) {
-            keyFolding.drain(unfolded, store, this::write);
+        if (withholding == null) {
+            fold(this::write);
+            staged = writer.stage();
+        }
+    }
+
+    /** The rows that wait for {@link #output} in this epoch. */
+    long newRows() {
+        return unfolded.rows();
+    }
+
+    boolean hasWithheldRows() {
+        return withheld != null;
+    }
+
+    long withheldBytes() {
+        return withheld == null ? 0 : withheld.bytes();
+    }
+
+    /** Follows the epoch's last level, when it is known whether its results are the query's answer. */
+    void output(EpochRecord.Output output) {
+        if (withheld == null && output == EpochRecord.Output.COMPLETE) {
+            fold(this::write);
+        } else {
+            WithheldRows rows =
+                    withheld == null ? Objects.requireNonNull(withholding).get() : withheld;
+            withheld = rows;
+            unfolded.drain(rows::add);
             hasRetractions = false;
-        } else if (keyFolding != null) {
-            unfolded.drain(this::write);
-        } else if (folding != null && !unfolded.isEmpty()) {
-            folding.drain(unfolded, store, KeyRounds.KEYS, this::write);
+            if (output != EpochRecord.Output.WITHHELD) {
+                release(rows, output == EpochRecord.Output.PARTIAL);
+            }
+            if (rows.isEmpty()) {
+                rows.close();
+                withheld = null;
+            }
         }
         staged = writer.stage();
+    }
+
+    private void release(WithheldRows rows, boolean onlyPart) {
+        if (!onlyPart) {
+            rows.writeReleased(false, this::write);
+        }
+        Consumer<Batch> receiver = onlyPart ? rows::release : this::write;
+        if (keyFolding == null) {
+            rows.drain(receiver);
+        } else {
+            rows.drain(batch -> {
+                unfolded.accept(batch);
+                hasRetractions |= batch.rowKinds() != null;
+            });
+            fold(receiver);
+        }
+        if (onlyPart) {
+            rows.writeReleased(true, this::write);
+        }
+    }
+
+    private void fold(Consumer<Batch> receiver) {
+        NetChanges folding = netChanges.get();
+        if (keyFolding != null && hasRetractions) {
+            keyFolding.drain(unfolded, store, receiver);
+            hasRetractions = false;
+        } else if (keyFolding == null && folding != null && !unfolded.isEmpty()) {
+            folding.drain(unfolded, store, KeyRounds.KEYS, receiver);
+        } else {
+            unfolded.drain(receiver);
+        }
     }
 
     /**
@@ -110,6 +178,9 @@ final class OperatorOfSink implements StatelessOperator {
 
     @Override
     public void close() {
+        if (withheld != null) {
+            withheld.close();
+        }
         writer.close();
     }
 }

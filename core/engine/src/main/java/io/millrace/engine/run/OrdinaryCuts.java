@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
 import io.millrace.engine.align.Cut;
+import io.millrace.engine.align.Member;
 import io.millrace.engine.graph.Graph;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +34,8 @@ final class OrdinaryCuts {
     /** How much longer the next epoch waits for more input, as of the last look. */
     private long pauseNanos;
 
+    private long delayedUntilNanos = System.nanoTime();
+
     OrdinaryCuts(
             String name,
             Graph graph,
@@ -62,7 +65,7 @@ final class OrdinaryCuts {
 
     /** Does nothing if it runs alone, or has joined already. No epoch may be on its way. */
     void joinTimeline() {
-        if ((settings.alignment() != null || !databases.isEmpty()) && aligned == null) {
+        if (isAligned() && aligned == null) {
             Alignment place =
                     Objects.requireNonNullElseGet(settings.alignment(), () -> Alignment.alone(name, settings.clock()));
             aligned = new AlignedCuts(place, graph, feeds, databases, largeSteps, settings);
@@ -124,6 +127,11 @@ final class OrdinaryCuts {
     }
 
     private long pauseNanos(@Nullable AlignedCuts cuts, boolean hasCaughtUp) {
+        long delayNanos = delayedUntilNanos - System.nanoTime();
+        if (delayNanos > 0 && (cuts == null || !cuts.isUrgent())) {
+            var unused = feeds.backlog(System.nanoTime()); // so that the loop does not spin on what is queued
+            return delayNanos;
+        }
         if (!pace.mayWait() && !(hasCaughtUp && pacing.delaysQueuedRows())) {
             return 0;
         }
@@ -166,6 +174,29 @@ final class OrdinaryCuts {
     Runnable onCommit(@Nullable Cut cut, long epoch, List<Dataflow.SinkTime> times) {
         AlignedCuts cuts = aligned;
         return cuts == null || cut == null ? () -> {} : cuts.onCommit(cut, epoch, times);
+    }
+
+    /** The same for an epoch whose results are not the query's answer. */
+    Runnable onWithheld(@Nullable Cut cut, OutputGate.Failure failure) {
+        AlignedCuts cuts = aligned;
+        return cuts == null || cut == null ? () -> {} : cuts.onWithheld(cut, failure);
+    }
+
+    /** Its place on the timeline; null if it runs alone, or has not joined yet. */
+    @Nullable
+    Member member() {
+        AlignedCuts cuts = aligned;
+        return cuts == null ? null : cuts.member();
+    }
+
+    /** Whether it joins a timeline, now or later. */
+    boolean isAligned() {
+        return settings.alignment() != null || !databases.isEmpty();
+    }
+
+    /** Has the next epoch wait for more input. It does not delay one that a statement waits for. */
+    void delayUntil(long nanos) {
+        delayedUntilNanos = nanos;
     }
 
     /** See {@link AlignedCuts#extendLastCut}. */

@@ -12,6 +12,7 @@ import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.graph.ResultsInState;
 import io.millrace.engine.graph.Routing;
 import io.millrace.engine.recovery.PartKinds;
+import io.millrace.spill.LengthPrefixed;
 import io.millrace.spill.SpillFile;
 import io.millrace.spill.SpillFolder;
 import io.millrace.state.ColdState;
@@ -64,9 +65,11 @@ public final class ShardSplit {
     /** Why one part cannot be split; null if it can. It is read behind its first byte. */
     public static @Nullable String obstacle(Graph graph, byte kind, StateInput part) throws IOException {
         // Such rows are only counted, so it is not known which new shard would get their retractions.
-        return PartKinds.isCounting(kind) && isOfShard(graph, PartName.read(graph, kind, part))
-                ? "it leaves rows out because of errors"
-                : null;
+        if (!PartKinds.isCounting(kind) || !isOfShard(graph, PartName.read(graph, kind, part))) {
+            return null;
+        }
+        part.readFully(new byte[StateParts.INSTANCE_HEADER_BYTES]);
+        return LeftOutRows.hasRows(LengthPrefixed.read(part)) ? "it leaves rows out because of errors" : null;
     }
 
     private static boolean isOfShard(Graph graph, PartName name) {
@@ -124,14 +127,19 @@ public final class ShardSplit {
         int shard = Objects.requireNonNull(name.instance()).shard();
         byte[] header = new byte[StateParts.INSTANCE_HEADER_BYTES];
         in.readFully(header);
+        byte[] lostEvents =
+                PartKinds.isCounting(kind) ? LengthPrefixed.read(in) : null; // the first part keeps their count
         boolean isStateful = ResultsInState.isStateful(node);
         List<StateOutput> parts = new ArrayList<>();
         for (int i = 0; i < factor; i++) {
             StateOutput out = new StateOutput();
-            out.writeByte(PartKinds.ofInstance(isStateful, false));
+            out.writeByte(PartKinds.ofInstance(isStateful, i == 0 && lostEvents != null));
             out.writeUTF(graph.keys().get(node.index()));
             out.writeInt(shard * factor + i);
             out.write(header);
+            if (i == 0 && lostEvents != null) {
+                LengthPrefixed.write(lostEvents, out);
+            }
             parts.add(out);
         }
         if (isStateful) {

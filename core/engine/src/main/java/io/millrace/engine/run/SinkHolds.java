@@ -82,7 +82,7 @@ final class SinkHolds {
                         return node.sink();
                     }
                     node.sink().close();
-                    return new MutedSink();
+                    return new MutedSink(node.sink());
                 });
     }
 
@@ -115,6 +115,10 @@ final class SinkHolds {
     /** From any thread. */
     boolean isHeld(int sink, long epoch) {
         return epoch <= heldThrough.get(sink);
+    }
+
+    boolean areAllHeld(long epoch) {
+        return graph.sinks().stream().allMatch(sink -> isHeld(sink.index(), epoch));
     }
 
     /** From any thread. */

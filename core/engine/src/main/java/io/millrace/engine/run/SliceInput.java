@@ -40,7 +40,7 @@ public final class SliceInput implements AutoCloseable {
 
     /**
      * @param from where the sources were, by index; one that is missing starts as its table says
-     * @param isCutAnywhere whether cuts will have limits
+     *
      * @param downtimeMillis see {@link SplitOutput#downtimeMillis}
      * @param onChange called, under a lock, when a reader has handed something over
      */
@@ -48,7 +48,7 @@ public final class SliceInput implements AutoCloseable {
             String name,
             Map<Integer, Frontier> from,
             List<Transition.Skip> skips,
-            boolean isCutAnywhere,
+
             long downtimeMillis,
             Runnable onChange) {}
 
@@ -81,9 +81,7 @@ public final class SliceInput implements AutoCloseable {
         feeds.onChange(setup.onChange());
         feeds.skip(setup.skips());
         feeds.watchLosses((split, reason) -> failAtLoss(reason), setup.downtimeMillis());
-        if (setup.isCutAnywhere()) {
-            feeds.keepRowPositions();
-        }
+        feeds.keepRowPositions();
         positions.restore(setup.from());
         setup.from().forEach((source, at) -> {
             node(source).source().recall(at.notes(), at.positions().keySet());
@@ -170,7 +168,7 @@ public final class SliceInput implements AutoCloseable {
     public long feed(GraphSlice slice) {
         for (EpochRecord.Opened opened : taken.opened()) {
             if (!positions.has(opened.split())) {
-                slice.openSplit(opened.split().source(), opened.split().split());
+                slice.openSplit(opened);
             }
         }
         Map<Integer, Long> rows = new HashMap<>();
@@ -178,7 +176,7 @@ public final class SliceInput implements AutoCloseable {
             slice.countUndecodable(each);
             Batch batch = each.batch().rows();
             if (batch != null) {
-                slice.add(each.source(), each.batch().split(), batch);
+                slice.add(each.source(), each.batch(), batch);
                 rows.merge(each.source(), (long) batch.size(), Long::sum);
             }
         }

@@ -75,7 +75,7 @@ public final class StandbyReplica implements AutoCloseable {
 
     private StandbyReplica(String name, Graph graph, FollowedFolder folder, int workers) {
         this.name = name;
-        this.graph = graph.withSinks(node -> new MutedSink());
+        this.graph = graph.withSinks(node -> new MutedSink(node.sink()));
         this.folder = folder;
         this.gathers = graph.sinks().stream().anyMatch(node -> node.sink().gathers());
         this.dataflow = new Dataflow(name, this.graph, workers);

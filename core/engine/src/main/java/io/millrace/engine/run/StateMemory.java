@@ -70,6 +70,11 @@ final class StateMemory implements AutoCloseable {
         return batches;
     }
 
+    /** For batches that wait across epochs; the caller closes it. */
+    BatchStore newLastingStore() {
+        return new BatchStore(folder, budget.waitingRows(), true);
+    }
+
     /** Called before the first epoch. */
     void use(MemoryBudget newBudget) {
         budget = newBudget;

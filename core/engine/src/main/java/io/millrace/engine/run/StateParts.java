@@ -14,6 +14,7 @@ import io.millrace.state.ColdState;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -56,9 +57,9 @@ public final class StateParts {
         files = byName;
     }
 
-    /** What belongs to no instance: the epoch, the clock, the key of random numbers, the sources that have ended, and the number of shards. */
+    /** What belongs to no instance: the epoch, the clock, the key of random numbers, the sources that have ended, and a {@link Tail}. */
     StateOutput ofDataflow(
-            long epoch, long clockMillis, RandomKey randomKey, Collection<Integer> endedSources, int shards) {
+            long epoch, long clockMillis, RandomKey randomKey, Collection<Integer> endedSources, Tail tail) {
         return StateOutput.of(out -> {
             out.writeByte(PartKinds.DATAFLOW);
             out.writeLong(epoch);
@@ -68,16 +69,22 @@ public final class StateParts {
             for (int source : endedSources) {
                 out.writeUTF(graph.keys().get(source));
             }
-            if (shards != Limits.SHARDS) {
-                out.writeByte(shards);
+            if (tail.shards != Limits.SHARDS) {
+                out.writeByte(tail.shards);
+            }
+            if (tail.viewClockMillis != clockMillis) {
+                out.writeLong(tail.viewClockMillis);
             }
         });
     }
 
-    /** Reads the end of that part: one byte, which only a state that was split has. */
-    static int readShards(StateInput part) throws IOException {
-        byte[] rest = part.readRest();
-        return rest.length == 0 ? Limits.SHARDS : Byte.toUnsignedInt(rest[0]);
+    /** The end of that part: a byte, which only a state that was split has, and a long, if the view clock is behind the epoch's. */
+    record Tail(int shards, long viewClockMillis) {
+        static Tail read(StateInput part, long clockMillis) throws IOException {
+            ByteBuffer rest = ByteBuffer.wrap(part.readRest());
+            int shards = rest.remaining() % Long.BYTES == 0 ? Limits.SHARDS : Byte.toUnsignedInt(rest.get());
+            return new Tail(shards, rest.hasRemaining() ? rest.getLong() : clockMillis);
+        }
     }
 
     StateOutput ofExchange(Exchange exchange) {
@@ -112,7 +119,7 @@ public final class StateParts {
         InstanceId id = instance.id();
         return out -> {
             ColdState cold = instance.coldState();
-            boolean isCounting = instance.leftOut().count() > 0;
+            boolean isCounting = !instance.leftOut().isEmpty();
             out.writeByte(PartKinds.ofInstance(cold.isUsed(), isCounting));
             out.writeUTF(graph.keys().get(instance.node().index()));
             out.writeInt(id.shard());

@@ -99,6 +99,33 @@ class EpochLogTest {
     }
 
     @Test
+    void thatByteAlsoMarksWithheldResultsAndAViewClock() throws IOException {
+        EpochRecord withheld = new EpochRecord(
+                1,
+                1_000,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                false,
+                0x0123,
+                EpochRecord.Output.WITHHELD);
+        EpochRecord partial = new EpochRecord(2, 1_000, List.of(), List.of(), List.of(), List.of(), List.of())
+                .with(List.of(), EpochRecord.Output.PARTIAL);
+        try (EpochLog log = new EpochLog(folder, NODES, 1)) {
+            log.append(withheld);
+            assertThat(Files.readAllBytes(folder.path(StateFolder.epochs(1))))
+                    .endsWith(0, 10, 0, 0, 0, 0, 0, 0, 0x01, 0x23);
+            log.append(partial);
+            assertThat(Files.readAllBytes(folder.path(StateFolder.epochs(1)))).endsWith(0, 4);
+        }
+
+        assertThat(EpochLogReader.read(folder, NODES, 1).epochs()).containsExactly(withheld, partial);
+    }
+
+    @Test
     void readsAndWritesTheStoredFormOfDigests() throws IOException {
         SplitName split = new SplitName(1, "r");
         EpochRecord record = new EpochRecord(

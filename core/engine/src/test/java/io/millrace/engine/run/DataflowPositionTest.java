@@ -28,6 +28,19 @@ class DataflowPositionTest {
         assertStoredAs(new DataflowPosition(7, 9, KEY, 128), UNSPLIT + "80");
     }
 
+    @Test
+    void aViewClockThatIsBehindFollows() throws IOException {
+        for (String shards : List.of("", "80")) {
+            byte[] bytes = HexFormat.of().parseHex(UNSPLIT + shards + "0000000000000005");
+            try (Dataflow dataflow = new Dataflow("restored", GRAPH, 1)) {
+                dataflow.restore(bytes[0], new StateInput(new ByteArrayInputStream(bytes, 1, bytes.length - 1)));
+
+                assertThat(dataflow.viewClockMillis()).isEqualTo(5);
+                assertThat(dataflow.snapshot().parts().get(0).toBytes()).isEqualTo(bytes);
+            }
+        }
+    }
+
     private static void assertStoredAs(DataflowPosition position, String hex) throws IOException {
         byte[] bytes = HexFormat.of().parseHex(hex);
         assertThat(DataflowPosition.read(new StateInput(new ByteArrayInputStream(bytes, 1, bytes.length - 1))))

@@ -30,6 +30,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +136,25 @@ class LeftOutRowsTest {
         LeftOutRows underAnotherRule = new LeftOutRows(BY_RETRACTION, () -> {});
         underAnotherRule.restore(item7);
         assertThat(underAnotherRule.count()).isZero();
+    }
+
+    @Test
+    void aSplitRemembersWhichEventsItLacks() throws Exception {
+        byte[] stored = HexFormat.of()
+                .parseHex("03" + "0000000000000003" + "0000000000000002" + "00000001" + "0000000000000005"
+                        + "0000000000000008" + "0005636f756e74" + "0000000000000000");
+        LeftOutRows written = new LeftOutRows(null, () -> {});
+        written.startAt(2);
+        List.of(7L, 5L, 6L, 6L).forEach(written::lose);
+        assertThat(written.snapshot()).isEqualTo(stored);
+
+        LeftOutRows read = new LeftOutRows(null, () -> {});
+        read.restore(stored);
+        assertThat(read.lostEvents()).isEqualTo(3);
+        assertThat(Stream.of(1L, 2L, 4L, 6L, 6L, 8L, 7L).map(read::takesResent))
+                .containsExactly(true, false, false, true, false, false, true);
+        assertThat(read.lostEvents()).isEqualTo(1);
+        assertThat(LeftOutRows.hasRows(stored)).isFalse();
     }
 
     @Test

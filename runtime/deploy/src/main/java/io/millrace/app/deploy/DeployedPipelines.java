@@ -175,6 +175,12 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     @Override
+    public Map<String, Long> lostEvents(String pipeline) {
+        JobLink link = linksByPipeline.get(pipeline);
+        return link == null ? Map.of() : link.lostEvents(pipeline);
+    }
+
+    @Override
     public List<String> caveats(String pipeline) {
         JobLink link = linksByPipeline.get(pipeline);
         return link == null ? List.of() : link.caveats(pipeline);

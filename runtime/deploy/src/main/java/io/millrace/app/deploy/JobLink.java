@@ -141,6 +141,16 @@ final class JobLink implements AutoCloseable {
                         .leftOutRows();
     }
 
+    /** By table, how many events it lacks because they are dead letters. */
+    Map<String, Long> lostEvents(String pipeline) {
+        JobStatus newest = status;
+        return newest == null
+                ? Map.of()
+                : newest.pipelines()
+                        .getOrDefault(pipeline, PipelineProgress.NOTHING)
+                        .lostEvents();
+    }
+
     private @Nullable InputCutter cutter() {
         JobInput own = provided;
         return own == null ? null : own.cutter();

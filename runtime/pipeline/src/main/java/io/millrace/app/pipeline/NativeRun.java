@@ -192,6 +192,11 @@ final class NativeRun implements RunningPipeline {
         return pipeline.leftOutRows();
     }
 
+    @Override
+    public Map<String, Long> lostEvents() {
+        return pipeline.lostEvents();
+    }
+
     private boolean hasWorkLeft(PipelineCounters counters) {
         return counters.isCatchingUp()
                 || counters.isDelivering()

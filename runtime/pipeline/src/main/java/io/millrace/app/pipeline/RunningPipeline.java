@@ -25,6 +25,11 @@ public interface RunningPipeline extends AutoCloseable {
         return Map.of();
     }
 
+    /** By table, how many events it lacks because they are dead letters. */
+    default Map<String, Long> lostEvents() {
+        return Map.of();
+    }
+
     /** Where it has gone on after a restart; null if it has begun anew. */
     default @Nullable Resumed resumed() {
         return null;

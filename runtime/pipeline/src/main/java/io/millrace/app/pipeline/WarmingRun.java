@@ -61,6 +61,11 @@ public final class WarmingRun implements RunningPipeline {
     }
 
     @Override
+    public Map<String, Long> lostEvents() {
+        return run.lostEvents();
+    }
+
+    @Override
     public @Nullable Resumed resumed() {
         return run.resumed();
     }

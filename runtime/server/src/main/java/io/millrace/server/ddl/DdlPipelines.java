@@ -2,6 +2,7 @@ package io.millrace.server.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.catalog.Pipeline;
@@ -11,6 +12,7 @@ import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.pipeline.PipelineStatus.State;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.server.control.Revisions;
 import io.millrace.server.project.RemotePipelines;
 import io.millrace.server.running.ProjectPipelineFactory;
@@ -141,9 +143,15 @@ public final class DdlPipelines {
                 () -> {
                     List<String> warnings = awaitRunning(pipeline, created.onChange(), checkCanceled);
                     try {
-                        served.read(served.find(table).stream().toList(), true);
+                        served.read(served.find(table).stream().toList(), true)
+                                .moments()
+                                .values()
+                                .forEach(TableMoment::requireAnswer);
                         return Optional.of(warnings);
                     } catch (MillraceException e) {
+                        if (e.code() == ErrorCode.DATA) {
+                            return Optional.of(List.of(String.valueOf(e.getMessage())));
+                        }
                         if (!created.redefining().contains(table)) {
                             return Optional.of(List.of("Table " + table + " is still catching up with its input."));
                         }

@@ -15,6 +15,9 @@ public final class ReadRules {
     /** How long the start of a transaction waits for acknowledged events in tables that it may never read. */
     public static final Duration UNREAD_TIMEOUT = Duration.ofMillis(500);
 
+    /** Why tables usually have no common point. */
+    public static final String PIPELINE_BEHIND = "a pipeline is behind or does not run";
+
     private ReadRules() {}
 
     public static MillraceException notAcknowledged(List<ServedTable> tables, Duration limit, List<String> warnings) {
@@ -31,13 +34,12 @@ public final class ReadRules {
                 + " may lack events that were acknowledged before this transaction. To wait for them, read it in the first statement.";
     }
 
-    public static String disagreeing(List<ServedTable> tables) {
-        return disagreeing(tables, "a pipeline is behind or does not run");
-    }
-
-    public static String disagreeing(List<ServedTable> tables, String reason) {
-        return names(tables) + " could not be read at the same point of their sources, because " + reason
-                + ". Their rows may not agree.";
+    static MillraceException disagreeing(List<ServedTable> tables, String reason) {
+        return new MillraceException(
+                ErrorCode.UNAVAILABLE,
+                names(tables) + " could not be read at the same point of their sources, because " + reason + ".",
+                "Try again, or read them in separate statements. See 'millrace status'.",
+                null);
     }
 
     public static MillraceException interrupted(InterruptedException cause) {

@@ -2,12 +2,14 @@ package io.millrace.server.image;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A reason why a table may not equal its query. Replicas receive it as JSON, so the names and components are a stored format. */
+/** Why a table is not current, or has no answer to give. Replicas receive it as JSON, so the names and components are a stored format. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind", defaultImpl = TableCondition.Unknown.class)
 @JsonSubTypes({
     @JsonSubTypes.Type(value = TableCondition.Stopped.class, name = "stopped"),
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = TableCondition.FrozenClock.class, name = "frozen-clock"),
     @JsonSubTypes.Type(value = TableCondition.Drifted.class, name = "drifted"),
     @JsonSubTypes.Type(value = TableCondition.FaultyPlan.class, name = "faulty-plan"),
+    @JsonSubTypes.Type(value = TableCondition.EventsLost.class, name = "events-lost"),
+    @JsonSubTypes.Type(value = TableCondition.Unpopulated.class, name = "unpopulated"),
     @JsonSubTypes.Type(value = TableCondition.BetweenPoints.class, name = "between-points"),
     @JsonSubTypes.Type(value = TableCondition.MixedPoints.class, name = "mixed-points"),
     @JsonSubTypes.Type(value = TableCondition.Refilling.class, name = "refilling"),
@@ -31,6 +35,22 @@ import org.jspecify.annotations.Nullable;
 public sealed interface TableCondition {
     /** What the readers of the table are told. */
     String warning(String table);
+
+    /** The rows are not the query's answer, so a read fails with the {@link #warning}. All other conditions are about age, or about events that never became rows. */
+    sealed interface Refusal extends TableCondition {
+        /** Whether it ends by itself, so that a read waits for a while first. */
+        default boolean passes() {
+            return true;
+        }
+
+        default MillraceException failure(String table) {
+            return new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    warning(table),
+                    passes() ? "Try again. 'millrace status' shows the progress." : "See 'millrace status'.",
+                    null);
+        }
+    }
 
     static List<String> warnings(String table, List<TableCondition> conditions) {
         return conditions.isEmpty()
@@ -72,13 +92,59 @@ public sealed interface TableCondition {
         }
     }
 
-    /** @param input the table that lacks the rows; null if it is this one */
-    record RowsLeftOut(String pipeline, long rows, @Nullable String input) implements TableCondition {
+    /**
+     * @param input the table in which they fail; null if it is this one
+     * @param reason null if it is not known, or may show a value that a row policy hides
+     */
+    record RowsLeftOut(
+            String pipeline,
+            long rows,
+            @Nullable String input,
+            @Nullable String reason) implements Refusal {
         @Override
         public String warning(String table) {
-            return "Table " + table + " is incomplete: a failure leaves " + rows + (rows == 1 ? " row" : " rows")
-                    + " out" + (input == null ? "" : " of " + input) + ". The dead letters of pipeline " + pipeline
-                    + " have the reason.";
+            return "Table " + table + " has no result, because " + (rows == 1 ? "1 row fails" : rows + " rows fail")
+                    + (input == null ? "" : " in " + input) + (reason == null ? "." : ": " + reason);
+        }
+
+        @Override
+        public boolean passes() {
+            return false;
+        }
+
+        @Override
+        public MillraceException failure(String table) {
+            return new MillraceException(
+                    ErrorCode.DATA,
+                    warning(table),
+                    "Correct or delete " + (rows == 1 ? "the row" : "the rows")
+                            + ", or change the query. The dead letters of pipeline " + pipeline + " show "
+                            + (rows == 1 ? "it." : "them."),
+                    null);
+        }
+    }
+
+    /** @param input the table that lacks the events; null if it is this one */
+    record EventsLost(
+            String pipeline, long events, @Nullable String input) implements TableCondition {
+        @Override
+        public String warning(String table) {
+            return "Table " + table + " lacks " + (events == 1 ? "1 event" : events + " events")
+                    + (input == null ? "" : " of " + input) + ": see the dead letters of pipeline " + pipeline + ".";
+        }
+    }
+
+    /** @param isRunning whether the pipelines that have to compute its rows are running, or about to */
+    record Unpopulated(boolean isRunning) implements Refusal {
+        @Override
+        public String warning(String table) {
+            return "Table " + table + " has not been populated: "
+                    + (isRunning ? "its first load is not complete." : "a pipeline that it depends on does not run.");
+        }
+
+        @Override
+        public boolean passes() {
+            return isRunning;
         }
     }
 
@@ -106,24 +172,28 @@ public sealed interface TableCondition {
         }
     }
 
-    record FaultyPlan(String pipeline) implements TableCondition {
+    record FaultyPlan(String pipeline) implements Refusal {
+        @Override
+        public boolean passes() {
+            return false;
+        }
+
         @Override
         public String warning(String table) {
             return "Table " + table + " may have wrong rows: pipeline " + pipeline
-                    + " runs a faulty plan of an earlier release. See 'millrace status'.";
+                    + " runs a faulty plan of an earlier release.";
         }
     }
 
-    record BetweenPoints() implements TableCondition {
+    record BetweenPoints() implements Refusal {
         @Override
         public String warning(String table) {
             return "Table " + table
-                    + " is catching up with more input than fits into one epoch. Until it has, its rows may mix"
-                    + " different points of its inputs.";
+                    + " is taking more input than fits into one epoch, and has only a part of the resulting rows.";
         }
     }
 
-    record MixedPoints() implements TableCondition {
+    record MixedPoints() implements Refusal {
         @Override
         public String warning(String table) {
             return "Table " + table
@@ -133,10 +203,10 @@ public sealed interface TableCondition {
     }
 
     /** The leader shows the earlier rows meanwhile, but the topic has partial results. */
-    record Refilling() implements TableCondition {
+    record Refilling() implements Refusal {
         @Override
         public String warning(String table) {
-            return "Table " + table + " may be incomplete: its pipeline is computing its rows again.";
+            return "Table " + table + " is incomplete: its pipeline is computing its rows again.";
         }
     }
 
@@ -149,7 +219,17 @@ public sealed interface TableCondition {
     }
 
     /** A commit is replacing the topic's rows, so a replica refuses reads. */
-    record Altered() implements TableCondition {
+    record Altered() implements Refusal {
+        @Override
+        public boolean passes() {
+            return false;
+        }
+
+        @Override
+        public MillraceException failure(String table) {
+            return new MillraceException(ErrorCode.UNAVAILABLE, warning(table), "Try again.", null);
+        }
+
         @Override
         public String warning(String table) {
             return "Table " + table + " is being rewritten by DDL.";
@@ -174,11 +254,16 @@ public sealed interface TableCondition {
     }
 
     /** A condition of a later release. */
-    record Unknown() implements TableCondition {
+    record Unknown() implements Refusal {
+        @Override
+        public boolean passes() {
+            return false;
+        }
+
         @Override
         public String warning(String table) {
             return "Table " + table
-                    + " has a warning that this replica cannot show. Read it at the leader, and upgrade the replica.";
+                    + " has a condition that this replica does not know. Read it at the leader, and upgrade the replica.";
         }
     }
 }

@@ -101,6 +101,11 @@ public interface RemotePipelines extends AutoCloseable {
         return Map.of();
     }
 
+    /** By table, how many events it lacks because they are dead letters. */
+    default Map<String, Long> lostEvents(String pipeline) {
+        return Map.of();
+    }
+
     /** See {@link io.millrace.dataflow.Source#caveats}; for a hosted pipeline. */
     default List<String> caveats(String pipeline) {
         return List.of();

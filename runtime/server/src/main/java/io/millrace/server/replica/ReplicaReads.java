@@ -11,6 +11,7 @@ import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.server.image.AgreedVersions;
 import io.millrace.server.image.ImageLog;
+import io.millrace.server.image.ReadConditions;
 import io.millrace.server.image.ReadRules;
 import io.millrace.server.image.TableCondition;
 import io.millrace.server.image.TableStatus;
@@ -25,12 +26,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the reads of a replica the leader's points and warnings. */
+/** Gives the reads of a replica the leader's points, warnings and refusals. */
 final class ReplicaReads implements ReadPoints {
     /** A table that has not reached a published point by then is behind, or the point is of an earlier topic. */
     private static final Duration PUBLISHED_TIMEOUT = Duration.ofMillis(500);
-
-    private static final TableCondition ALTERED = new TableCondition.Altered();
 
     private final ServedTables served;
     private final Leaders leaders;
@@ -47,28 +46,33 @@ final class ReplicaReads implements ReadPoints {
     @Override
     public ReadPoint read(List<ServedTable> tables, boolean includeAcknowledged) {
         try {
-            List<String> warnings = includeAcknowledged ? awaitAcknowledged(tables) : warnings(tables);
+            ReadConditions conditions = ReadConditions.await(tables, this::conditionsOf);
+            if (includeAcknowledged) {
+                conditions = awaitAcknowledged(tables);
+            }
             Map<String, TableMoment> moments = served.moment(tables);
             if (tables.size() > 1 && !agreedVersions.contains(moments.values())) {
                 boolean agrees = true;
                 for (Map.Entry<LeaderState, List<ServedTable>> project :
                         byLeader(tables).entrySet()) {
-                    agrees &= align(project.getKey(), project.getValue(), moments, warnings);
+                    agrees &= align(project.getKey(), project.getValue(), moments, conditions);
                 }
-                if (agrees && warnings.isEmpty()) {
+                if (agrees && conditions.describe().isEmpty()) {
                     agreedVersions.add(moments.values());
                 }
             }
-            return new ReadPoint(moments, warnings);
+            return conditions.at(moments);
         } catch (InterruptedException e) {
             throw ReadRules.interrupted(e);
         }
     }
 
-    /** Replaces the moments of one project's tables by later ones that agree, or else adds a warning and returns false. */
+    /** Replaces the moments of one project's tables by later ones that agree, or else notes that they do not, and returns false. */
     private boolean align(
-            LeaderState leader, List<ServedTable> tables, Map<String, TableMoment> moments, List<String> warnings)
+            LeaderState leader, List<ServedTable> all, Map<String, TableMoment> moments, ReadConditions conditions)
             throws InterruptedException {
+        List<ServedTable> tables =
+                all.stream().filter(table -> !conditions.refuses(table)).toList();
         if (!PointRead.isNeeded(leader, tables)) {
             return true;
         }
@@ -84,9 +88,9 @@ final class ReplicaReads implements ReadPoints {
                 moments.putAll(agreed);
                 return true;
             }
-            warnings.add(ReadRules.disagreeing(tables));
+            conditions.disagree(tables, ReadRules.PIPELINE_BEHIND, new ReadConditions.Disagreement());
         } catch (Leaders.NoAnswerException e) {
-            warnings.add(ReadRules.disagreeing(tables, String.valueOf(e.getMessage())));
+            conditions.disagree(tables, String.valueOf(e.getMessage()), new ReadConditions.Disagreement());
         }
         return false;
     }
@@ -98,25 +102,29 @@ final class ReplicaReads implements ReadPoints {
         }
     }
 
-    private List<String> awaitAcknowledged(List<ServedTable> tables) throws InterruptedException {
+    private ReadConditions awaitAcknowledged(List<ServedTable> tables) throws InterruptedException {
         return awaitAcknowledged(tables, ReadRules.ACKNOWLEDGED_TIMEOUT);
     }
 
-    /** Returns the warnings of the leaders' answers, which are newer than the published ones. */
-    private List<String> awaitAcknowledged(List<ServedTable> tables, Duration timeout) throws InterruptedException {
-        List<String> warnings = new ArrayList<>();
+    /** Returns the conditions in the leaders' answers, which are newer than the published ones. */
+    private ReadConditions awaitAcknowledged(List<ServedTable> tables, Duration timeout) throws InterruptedException {
+        ReadConditions conditions = new ReadConditions();
         List<ServedTable> uncertain = new ArrayList<>(tables);
         for (Map.Entry<LeaderState, List<ServedTable>> project :
                 byLeader(tables).entrySet()) {
             List<ServedTable> own = project.getValue();
             ImageLog.Answer answer = askAcknowledged(project.getKey(), own, timeout);
-            new TreeMap<>(answer.tables()).forEach((name, status) -> {
-                requireCommitted(name, status.conditions());
-                warnings.addAll(TableCondition.warnings(name, status.conditions()));
-            });
+            new TreeMap<>(answer.tables()).forEach((name, status) -> conditions.add(name, status.conditions()));
+            if (own.stream().anyMatch(conditions::refuses)) {
+                uncertain.removeAll(own);
+                List<ServedTable> others =
+                        own.stream().filter(table -> !conditions.refuses(table)).toList();
+                var unused = awaitAcknowledged(others, timeout);
+                continue;
+            }
             try (PointRead point = new PointRead(own, answer.tables()::get)) {
                 if (!answer.reached() || !point.awaitReached(timeout)) {
-                    throw ReadRules.notAcknowledged(own, timeout, warnings);
+                    throw ReadRules.notAcknowledged(own, timeout, conditions.describe());
                 }
                 uncertain.removeIf(point::hasMet);
             }
@@ -127,10 +135,11 @@ final class ReplicaReads implements ReadPoints {
         tables.stream()
                 .filter(table -> leaderOf(table.descriptor()) == null)
                 .forEach(
-                        table -> warnings.add(
-                                ReadRules.names(List.of(table))
-                                        + " may lack acknowledged events: its leader runs an earlier release, which a replica cannot ask."));
-        return warnings;
+                        table -> conditions.warn(
+                                List.of(
+                                        ReadRules.names(List.of(table))
+                                                + " may lack acknowledged events: its leader runs an earlier release, which a replica cannot ask.")));
+        return conditions;
     }
 
     private ImageLog.Answer askAcknowledged(LeaderState leader, List<ServedTable> tables, Duration timeout)
@@ -150,6 +159,7 @@ final class ReplicaReads implements ReadPoints {
     public HeldPoint hold(List<ServedTable> all, List<ServedTable> first, boolean includeAcknowledged) {
         try {
             Set<ServedTable> behind = new HashSet<>();
+            var unusedFirst = ReadConditions.await(first, this::conditionsOf);
             if (includeAcknowledged) {
                 var unused = awaitAcknowledged(first);
                 all.stream().filter(table -> !first.contains(table)).forEach(behind::add);
@@ -163,33 +173,28 @@ final class ReplicaReads implements ReadPoints {
                     // The transaction gets a warning if it reads one of them.
                 }
             }
+            ReadConditions atBegin = ReadConditions.of(all, this::conditionsOf);
             return new TransactionPoint(leaders, all, byLeader(all), tables -> {
-                List<String> warnings = warnings(tables);
-                tables.stream()
+                ReadConditions conditions = ReadConditions.of(
+                        tables, table -> atBegin.refuses(table) ? atBegin.of(table) : conditions(table.descriptor()));
+                conditions.warn(tables.stream()
                         .filter(behind::contains)
                         .map(ReadRules::notAwaited)
-                        .forEach(warnings::add);
-                return warnings;
+                        .toList());
+                return conditions;
             });
         } catch (InterruptedException e) {
             throw ReadRules.interrupted(e);
         }
     }
 
-    private List<String> warnings(List<ServedTable> tables) {
-        List<String> warnings = new ArrayList<>();
-        for (ServedTable table : tables) {
-            List<TableCondition> conditions = conditions(table.descriptor());
-            requireCommitted(table.descriptor().name(), conditions);
-            warnings.addAll(TableCondition.warnings(table.descriptor().name(), conditions));
-        }
-        return warnings;
+    private List<TableCondition> conditionsOf(ServedTable table) {
+        return conditions(table.descriptor());
     }
 
-    private static void requireCommitted(String table, List<TableCondition> conditions) {
-        if (conditions.contains(ALTERED)) {
-            throw new MillraceException(ErrorCode.UNAVAILABLE, ALTERED.warning(table), "Try again.", null);
-        }
+    @Override
+    public boolean failsReads(ServedTable table) {
+        return ReadConditions.refusalIn(conditions(table.descriptor())) != null;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.server.image.ReadConditions;
 import io.millrace.server.image.ReadRules;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ final class TransactionPoint implements HeldPoint {
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(1);
 
     private final List<ServedTable> all;
-    private final Function<List<ServedTable>, List<String>> warnings;
+    private final Function<List<ServedTable>, ReadConditions> conditions;
+    private final ReadConditions.Disagreement disagreement = new ReadConditions.Disagreement();
     private final Map<String, TableMoment> moments;
     private final List<Project> projects = new ArrayList<>();
     private final Set<ServedTable> asked = new LinkedHashSet<>();
@@ -33,10 +35,10 @@ final class TransactionPoint implements HeldPoint {
             Leaders leaders,
             List<ServedTable> all,
             Map<LeaderState, List<ServedTable>> byLeader,
-            Function<List<ServedTable>, List<String>> warnings)
+            Function<List<ServedTable>, ReadConditions> conditions)
             throws InterruptedException {
         this.all = all;
-        this.warnings = warnings;
+        this.conditions = conditions;
         this.moments = ServedTable.moments(all);
         try {
             for (Map.Entry<LeaderState, List<ServedTable>> project : byLeader.entrySet()) {
@@ -67,20 +69,24 @@ final class TransactionPoint implements HeldPoint {
         List<ServedTable> named = all.stream()
                 .filter(table -> names.contains(table.descriptor().name()))
                 .toList();
-        List<String> found = new ArrayList<>(warnings.apply(named));
+        ReadConditions found = conditions.apply(named);
+        List<ServedTable> earlier = List.copyOf(asked);
+        List<ServedTable> readable =
+                named.stream().filter(table -> !found.refuses(table)).toList();
         for (Project project : projects) {
             await(
                     project.point(),
-                    named.stream()
+                    readable.stream()
                             .filter(table ->
                                     !asked.contains(table) && project.tables().contains(table))
                             .toList());
         }
-        asked.addAll(named);
-        if (!named.isEmpty() && !isConsistent()) {
-            found.add(ReadRules.disagreeing(List.copyOf(asked)));
+        asked.addAll(readable);
+        if (!isConsistent()) {
+            earlier.forEach(table -> disagreement.read(table.descriptor().name()));
+            found.disagree(List.copyOf(asked), ReadRules.PIPELINE_BEHIND, disagreement);
         }
-        return new ReadPoint(moments, found);
+        return found.at(moments);
     }
 
     private void await(PointRead point, List<ServedTable> tables) {

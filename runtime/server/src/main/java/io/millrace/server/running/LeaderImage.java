@@ -227,8 +227,9 @@ public final class LeaderImage implements ImageSource {
 
     private TableStatus status(ServedTable table, @Nullable TablePoint point) {
         TableDescriptor descriptor = table.descriptor();
-        List<TableCondition> all = new ArrayList<>(conditions.of(descriptor));
-        all.addAll(conditions.ofPoint(descriptor));
+        List<TableCondition> all = new ArrayList<>(conditions.of(
+                descriptor, factory.servedTables().policies().byTable().containsKey(descriptor.name())));
+        all.addAll(conditions.ofRows(table));
         if (table.isHeld() || table.state().word() == TableState.Word.CATCHING_UP) {
             all.add(new TableCondition.Refilling());
         }

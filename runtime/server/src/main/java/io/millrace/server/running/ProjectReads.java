@@ -13,6 +13,7 @@ import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.server.image.AgreedVersions;
+import io.millrace.server.image.ReadConditions;
 import io.millrace.server.image.ReadRules;
 import io.millrace.server.image.TableCondition;
 import java.time.Duration;
@@ -28,10 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Has each statement read a project's tables at one point of their sources, and warns where it cannot or a table is stale. */
+/** Has each statement read a project's tables at one point of their sources, fails it where that is not possible, and warns where a table is stale. */
 public final class ProjectReads implements ReadPoints {
     static final Duration POINT_TIMEOUT = ReadRules.POINT_TIMEOUT;
 
@@ -53,54 +53,74 @@ public final class ProjectReads implements ReadPoints {
 
     @Override
     public ReadPoint read(List<ServedTable> tables, boolean includeAcknowledged) {
-        if (tables.size() > 1 && !includeAcknowledged) {
-            ReadPoint present = served.present(tables, false);
-            if (agreedVersions.contains(present.moments().values())) {
-                return new ReadPoint(
-                        present.moments(), warnings(tables).stream().distinct().toList());
-            }
-        }
-        Map<String, ServedTable> byTopic = new LinkedHashMap<>();
-        tables.forEach(table -> byTopic.put(table.descriptor().topic(), table));
-        Read read = timeline.read(byTopic.keySet());
         try {
-            Duration limit = includeAcknowledged && read.hasRemoteWriter()
-                    ? ACKNOWLEDGED_TIMEOUT_OF_JOBS
-                    : ReadRules.ACKNOWLEDGED_TIMEOUT;
-            if (includeAcknowledged && !read.awaitAcknowledged(limit)) {
-                throw ReadRules.notAcknowledged(tables, limit, warnings(tables));
+            ReadConditions conditions = ReadConditions.await(tables, this::conditions);
+            if (includeAcknowledged) {
+                conditions = awaitAcknowledged(tables, conditions);
+            } else if (tables.size() > 1) {
+                Map<String, TableMoment> present = served.moment(tables);
+                if (agreedVersions.contains(present.values())) {
+                    return conditions.at(present);
+                }
             }
-            List<String> warnings = warnings(tables);
-            // A point is also the fastest way to learn that the tables have applied what their pipelines committed.
-            boolean needsPoint = read.needsPoint();
-            Map<String, TableMoment> agreed = needsPoint || includeAcknowledged ? atOnePoint(read, byTopic) : Map.of();
-            if (agreed == null && needsPoint) {
-                warnings.add(disagreeing(tables));
-            } else if (agreed != null && tables.size() > 1) {
-                agreedVersions.add(agreed.values());
-            }
-            Map<String, TableMoment> moments = new HashMap<>(agreed == null ? Map.of() : agreed);
-            List<ServedTable> others = tables.stream()
-                    .filter(table -> !moments.containsKey(table.descriptor().name()))
-                    .toList();
-            if (!others.isEmpty()) {
-                ReadPoint present = served.present(others, includeAcknowledged);
-                moments.putAll(present.moments());
-                warnings.addAll(present.warnings());
-            }
-            warnings.addAll(betweenPoints(tables));
-            return new ReadPoint(moments, warnings.stream().distinct().toList());
+            return atOnePoint(tables, includeAcknowledged, conditions);
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
     }
 
-    static MillraceException interrupted(InterruptedException cause) {
-        return ReadRules.interrupted(cause);
+    /** Returns the conditions afterwards. A table whose reads fail is not waited for any longer than it takes to know that. */
+    private ReadConditions awaitAcknowledged(List<ServedTable> tables, ReadConditions before)
+            throws InterruptedException {
+        Map<ServedTable, List<TableCondition>> refused = new HashMap<>();
+        tables.stream()
+                .filter(table -> before.refuses(table) && !before.hasFailingRows(table))
+                .forEach(table -> refused.put(table, before.of(table)));
+        while (true) {
+            List<ServedTable> awaited =
+                    tables.stream().filter(table -> !refused.containsKey(table)).toList();
+            Read read = timeline.read(ReservedPoint.topics(awaited));
+            Duration limit = read.hasRemoteWriter() ? ACKNOWLEDGED_TIMEOUT_OF_JOBS : ReadRules.ACKNOWLEDGED_TIMEOUT;
+            boolean isReached = read.awaitAcknowledged(limit);
+            ReadConditions after = ReadConditions.of(
+                    tables, table -> refused.containsKey(table) ? refused.get(table) : conditions(table));
+            if (isReached) {
+                return after;
+            } else if (awaited.stream().noneMatch(after::hasFailingRows)) {
+                throw ReadRules.notAcknowledged(awaited, limit, after.describe());
+            }
+            awaited.stream().filter(after::hasFailingRows).forEach(table -> refused.put(table, after.of(table)));
+        }
     }
 
-    static String disagreeing(List<ServedTable> tables) {
-        return ReadRules.disagreeing(tables);
+    private ReadPoint atOnePoint(List<ServedTable> tables, boolean includeAcknowledged, ReadConditions conditions)
+            throws InterruptedException {
+        List<ServedTable> readable =
+                tables.stream().filter(table -> !conditions.refuses(table)).toList();
+        Map<String, ServedTable> byTopic = new LinkedHashMap<>();
+        readable.forEach(table -> byTopic.put(table.descriptor().topic(), table));
+        Read read = timeline.read(byTopic.keySet());
+        // A point is also the fastest way to learn that the tables have applied what their pipelines committed.
+        boolean needsPoint = read.needsPoint();
+        Map<String, TableMoment> agreed = needsPoint || includeAcknowledged ? atOnePoint(read, byTopic) : Map.of();
+        if (agreed == null && needsPoint) {
+            conditions.disagree(readable, ReadRules.PIPELINE_BEHIND, new ReadConditions.Disagreement());
+        } else if (agreed != null && tables.size() > 1) {
+            agreedVersions.add(agreed.values());
+        }
+        Map<String, TableMoment> moments = new HashMap<>(agreed == null ? Map.of() : agreed);
+        List<ServedTable> others = tables.stream()
+                .filter(table -> !moments.containsKey(table.descriptor().name()))
+                .toList();
+        if (!others.isEmpty()) {
+            moments.putAll(served.present(others, includeAcknowledged).moments());
+            others.forEach(table -> conditions.add(table.descriptor().name(), tableWarnings.ofRows(table)));
+        }
+        return conditions.at(moments);
+    }
+
+    static MillraceException interrupted(InterruptedException cause) {
+        return ReadRules.interrupted(cause);
     }
 
     @Override
@@ -111,6 +131,7 @@ public final class ProjectReads implements ReadPoints {
         }
         Set<ServedTable> behind = new HashSet<>();
         try {
+            var unusedToo = ReadConditions.await(first, this::conditions);
             if (includeAcknowledged) {
                 var unused = served.read(
                         all.stream()
@@ -119,9 +140,10 @@ public final class ProjectReads implements ReadPoints {
                                 .toList(),
                         true);
                 all.stream()
-                        .filter(table -> !timeline.stoppedBehind(
-                                        table.descriptor().topic())
-                                .isEmpty())
+                        .filter(table ->
+                                !timeline.stoppedBehind(table.descriptor().topic())
+                                                .isEmpty()
+                                        || failsReads(table))
                         .forEach(behind::add);
                 List<ServedTable> others = all.stream()
                         .filter(table -> !first.contains(table) && !behind.contains(table))
@@ -137,14 +159,16 @@ public final class ProjectReads implements ReadPoints {
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
-        return new ReservedPoint(
-                timeline,
-                served,
-                all,
-                tables -> Stream.concat(
-                                warnings(tables).stream(),
-                                tables.stream().filter(behind::contains).map(ReadRules::notAwaited))
-                        .toList());
+        ReadConditions atBegin = ReadConditions.of(all, tableWarnings::ofRows);
+        return new ReservedPoint(timeline, served, all, tables -> {
+            ReadConditions conditions = ReadConditions.of(tables, table -> ofPipelines(table.descriptor()));
+            tables.forEach(table -> conditions.add(table.descriptor().name(), atBegin.of(table)));
+            conditions.warn(tables.stream()
+                    .filter(behind::contains)
+                    .map(ReadRules::notAwaited)
+                    .toList());
+            return conditions;
+        });
     }
 
     /** By table name; null if there is no such point in time. */
@@ -199,7 +223,7 @@ public final class ProjectReads implements ReadPoints {
 
     @Override
     public List<String> staleness(TableDescriptor table) {
-        return TableCondition.warnings(table.name(), tableWarnings.of(table));
+        return TableCondition.warnings(table.name(), ofPipelines(table));
     }
 
     @Override
@@ -207,19 +231,18 @@ public final class ProjectReads implements ReadPoints {
         return Optional.ofNullable(timeline.writerWithoutPoint(table.topic()));
     }
 
-    private List<String> warnings(List<ServedTable> tables) {
-        List<String> warnings = new ArrayList<>();
-        tables.forEach(table -> warnings.addAll(staleness(table.descriptor())));
-        warnings.addAll(betweenPoints(tables));
-        return warnings;
+    @Override
+    public boolean failsReads(ServedTable table) {
+        return ReadConditions.refusalIn(conditions(table)) != null;
     }
 
-    private List<String> betweenPoints(List<ServedTable> tables) {
-        List<String> warnings = new ArrayList<>();
-        for (ServedTable table : tables) {
-            warnings.addAll(
-                    TableCondition.warnings(table.descriptor().name(), tableWarnings.ofPoint(table.descriptor())));
-        }
-        return warnings;
+    private List<TableCondition> ofPipelines(TableDescriptor table) {
+        return tableWarnings.of(table, served.policies().byTable().containsKey(table.name()));
+    }
+
+    private List<TableCondition> conditions(ServedTable table) {
+        List<TableCondition> all = new ArrayList<>(ofPipelines(table.descriptor()));
+        all.addAll(tableWarnings.ofRows(table));
+        return all;
     }
 }

@@ -9,7 +9,8 @@ import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableMoment;
-import java.util.ArrayList;
+import io.millrace.server.image.ReadConditions;
+import io.millrace.server.image.ReadRules;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -31,7 +32,8 @@ final class ReservedPoint implements HeldPoint {
     private final Map<String, ServedTable> byName = new HashMap<>();
     private final Map<String, CompletableFuture<TableMoment>> reserved = new ConcurrentHashMap<>();
     private final Map<String, TableMoment> moments;
-    private final Function<List<ServedTable>, List<String>> warnings;
+    private final Function<List<ServedTable>, ReadConditions> conditions;
+    private final ReadConditions.Disagreement disagreement = new ReadConditions.Disagreement();
     private final Set<ServedTable> asked = new LinkedHashSet<>();
     private boolean isConsistent = true;
 
@@ -39,9 +41,9 @@ final class ReservedPoint implements HeldPoint {
             Timeline timeline,
             ServedTables served,
             List<ServedTable> all,
-            Function<List<ServedTable>, List<String>> warnings) {
+            Function<List<ServedTable>, ReadConditions> conditions) {
         this.timeline = timeline;
-        this.warnings = warnings;
+        this.conditions = conditions;
         Map<String, ServedTable> byTopic = new HashMap<>();
         for (ServedTable table : all) {
             byName.put(table.descriptor().name(), table);
@@ -62,8 +64,11 @@ final class ReservedPoint implements HeldPoint {
         List<ServedTable> named = names.stream()
                 .flatMap(name -> Stream.ofNullable(byName.get(name)))
                 .toList();
-        List<ServedTable> added =
-                named.stream().filter(table -> !asked.contains(table)).toList();
+        ReadConditions found = conditions.apply(named);
+        List<ServedTable> earlier = List.copyOf(asked);
+        List<ServedTable> added = named.stream()
+                .filter(table -> !asked.contains(table) && !found.refuses(table))
+                .toList();
         if (asked.addAll(added)) {
             try {
                 isConsistent &= await(added);
@@ -71,11 +76,11 @@ final class ReservedPoint implements HeldPoint {
                 throw ProjectReads.interrupted(e);
             }
         }
-        List<String> all = new ArrayList<>(warnings.apply(named));
-        if (!isConsistent() && !named.isEmpty()) {
-            all.add(ProjectReads.disagreeing(List.copyOf(asked)));
+        if (!isConsistent()) {
+            earlier.forEach(table -> disagreement.read(table.descriptor().name()));
+            found.disagree(List.copyOf(asked), ReadRules.PIPELINE_BEHIND, disagreement);
         }
-        return new ReadPoint(moments, all);
+        return found.at(moments);
     }
 
     /** A table that does not get there is read as it was when the transaction began. */

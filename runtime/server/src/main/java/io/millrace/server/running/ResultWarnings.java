@@ -19,16 +19,36 @@ import java.util.Map;
  * @param script that of a pipeline behind the table
  */
 public record ResultWarnings(TableDescriptor table, PlannedScript script, Timeline timeline) {
-    /** @param counts the rows that an error leaves out, by table */
-    List<TableCondition> leftOut(String pipeline, Map<String, Long> counts) {
+    /**
+     * @param counts the rows that fail, by table
+     * @param isProtected whether the table has row policies. An error can quote a value of a row that they hide
+     */
+    List<TableCondition> leftOut(String pipeline, Map<String, Long> counts, boolean isProtected) {
         List<TableCondition> conditions = new ArrayList<>();
         for (PlannedTable written : counts.isEmpty() ? List.<PlannedTable>of() : contributing()) {
             Long count = counts.get(written.name());
             if (count != null) {
-                conditions.add(new TableCondition.RowsLeftOut(pipeline, count, isOwn(written) ? null : written.name()));
+                conditions.add(new TableCondition.RowsLeftOut(
+                        pipeline,
+                        count,
+                        isOwn(written) ? null : written.name(),
+                        isProtected ? null : timeline.failureOf(pipeline)));
             }
         }
         return conditions;
+    }
+
+    /** @param counts the events that are dead letters, by table */
+    List<TableCondition> lost(String pipeline, Map<String, Long> counts) {
+        return counts.isEmpty()
+                ? List.of()
+                : contributing().stream()
+                        .filter(written -> counts.containsKey(written.name()))
+                        .<TableCondition>map(written -> new TableCondition.EventsLost(
+                                pipeline,
+                                counts.getOrDefault(written.name(), 0L),
+                                isOwn(written) ? null : written.name()))
+                        .toList();
     }
 
     /** @param caveats see {@link io.millrace.dataflow.Source#caveats} */

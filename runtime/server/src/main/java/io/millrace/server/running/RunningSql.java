@@ -5,6 +5,7 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableState;
 import io.millrace.server.project.ProjectPlans;
 import io.millrace.server.project.RemotePipelines;
@@ -72,7 +73,7 @@ public final class RunningSql {
                 .flatMap(table -> served.find(table).stream())
                 .forEach(table -> byTopic.put(table.descriptor().topic(), table));
         try {
-            var unused = served.read(List.copyOf(byTopic.values()), true);
+            served.read(List.copyOf(byTopic.values()), true).moments().values().forEach(TableMoment::requireAnswer);
             return ProjectReads.atOnePoint(factory.graph().timeline().read(byTopic.keySet()), byTopic) != null
                     && byTopic.values().stream().allMatch(table -> table.state().word() == TableState.Word.CURRENT);
         } catch (MillraceException e) {

@@ -5,7 +5,9 @@ import io.millrace.app.pipeline.LayeredFreshness;
 import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
+import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.serve.table.TableState;
 import io.millrace.server.image.TableCondition;
 import io.millrace.server.project.ProjectGraph;
 import io.millrace.server.project.RemotePipelines;
@@ -33,6 +35,7 @@ public final class TableWarnings {
             Freshness freshness,
             @Nullable PlannedScript script,
             Map<String, Long> leftOutRows,
+            Map<String, Long> lostEvents,
             List<String> caveats,
             boolean hasFaultyPlan) {}
 
@@ -48,7 +51,8 @@ public final class TableWarnings {
         this.elsewhere = elsewhere;
     }
 
-    List<TableCondition> of(TableDescriptor table) {
+    /** @param isProtected whether it has row policies */
+    List<TableCondition> of(TableDescriptor table, boolean isProtected) {
         Map<String, Freshness> freshness = new TreeMap<>();
         List<TableCondition> conditions = new ArrayList<>();
         for (String pipeline : new TreeSet<>(timeline.pipelinesBehind(table.topic()))) {
@@ -56,7 +60,8 @@ public final class TableWarnings {
             freshness.put(pipeline, facts.freshness());
             if (facts.script() != null) {
                 ResultWarnings results = new ResultWarnings(table, facts.script(), timeline);
-                conditions.addAll(results.leftOut(pipeline, facts.leftOutRows()));
+                conditions.addAll(results.leftOut(pipeline, facts.leftOutRows(), isProtected));
+                conditions.addAll(results.lost(pipeline, facts.lostEvents()));
                 conditions.addAll(results.differences(facts.caveats()));
                 conditions.addAll(results.frozenClocks());
                 drift.of(facts.script()).stream()
@@ -73,12 +78,24 @@ public final class TableWarnings {
         return conditions;
     }
 
-    /** Why the present rows of a table belong to no single point. */
-    List<TableCondition> ofPoint(TableDescriptor table) {
-        if (timeline.isBetweenPoints(table.topic())) {
+    /** Why the present rows of a table were never the answer to its query; empty if they were. */
+    List<TableCondition> ofRows(ServedTable table) {
+        String topic = table.descriptor().topic();
+        boolean hasNoResult =
+                timeline.writerWithoutPoint(topic) != null || table.state().word() == TableState.Word.CATCHING_UP;
+        if ((hasNoResult && table.moment().size() == 0) || timeline.isLoading(topic)) {
+            return List.of(new TableCondition.Unpopulated(
+                    timeline.stoppedBehind(topic).keySet().stream().allMatch(this::isStarting)));
+        } else if (timeline.isBetweenPoints(topic)) {
             return List.of(new TableCondition.BetweenPoints());
         }
-        return timeline.mixesPoints(table.topic()) ? List.of(new TableCondition.MixedPoints()) : List.of();
+        return timeline.mixesPoints(topic) ? List.of(new TableCondition.MixedPoints()) : List.of();
+    }
+
+    /** One without a supervisor is about to get one, or runs in a job. */
+    private boolean isStarting(String pipeline) {
+        Supervisor supervisor = supervisors.apply(pipeline);
+        return supervisor == null || supervisor.isActive();
     }
 
     private PipelineFacts factsOf(String pipeline) {
@@ -88,6 +105,7 @@ public final class TableWarnings {
                     local.freshness(),
                     local.runningScript(),
                     local.leftOutRows(),
+                    local.lostEvents(),
                     timeline.caveatsOf(pipeline),
                     local.hasFaultyPlan());
         }
@@ -96,6 +114,7 @@ public final class TableWarnings {
                 elsewhere.freshness(pipeline),
                 hosted == null ? null : hosted.script(),
                 elsewhere.leftOutRows(pipeline),
+                elsewhere.lostEvents(pipeline),
                 elsewhere.caveats(pipeline),
                 false);
     }

@@ -269,6 +269,12 @@ public final class Supervisor implements AutoCloseable {
         return run == null ? Map.of() : run.leftOutRows();
     }
 
+    /** By table, how many events it lacks because they are dead letters. */
+    public Map<String, Long> lostEvents() {
+        RunningPipeline run = driver.view().main();
+        return run == null ? Map.of() : run.lostEvents();
+    }
+
     /** Null until all orders so far have been served. */
     public @Nullable SupervisorState stateAfterOrders() {
         return lastOrder.isDone() ? driver.view().state() : null;

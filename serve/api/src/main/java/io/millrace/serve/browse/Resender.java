@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /** Sends dead letters again, each event once. The topic {@value #TOPIC} remembers which, for as long as letters are kept. */
@@ -111,7 +113,9 @@ public final class Resender {
                 continue;
             }
             byte[] value = edit.apply(letter.isCut() ? event.value() : letter.value());
-            Integer partition = to == null ? Integer.valueOf((int) letter.number(DeadLetterHeaders.PARTITION)) : null;
+            Integer partition = original.wasHere() && topic.equals(letter.origin())
+                    ? Integer.valueOf((int) letter.number(DeadLetterHeaders.PARTITION))
+                    : null;
             outcome.sent()
                     .add(write(
                             letter,
@@ -120,10 +124,29 @@ public final class Resender {
                                     partition,
                                     letter.record().key(),
                                     value,
-                                    event == null ? null : event.headers()),
+                                    headers(letter, event, partition != null)),
                             by));
         }
         return outcome;
+    }
+
+    /**
+     * In its own topic, an event names its original, so that only the pipelines in which that has failed take it. An event that fails again keeps
+     * naming the first one.
+     */
+    private static Headers headers(
+            Letter letter, @Nullable ConsumerRecord<byte[], byte[]> event, boolean isOwnPartition) {
+        Headers headers =
+                new RecordHeaders(event == null ? null : event.headers().toArray());
+        if (!isOwnPartition) {
+            headers.remove(DeadLetterHeaders.RESENT);
+        } else if (headers.lastHeader(DeadLetterHeaders.RESENT) == null
+                && letter.record().headers().lastHeader(DeadLetterHeaders.REMEMBERED) != null) {
+            headers.add(
+                    DeadLetterHeaders.RESENT,
+                    Long.toString(letter.number(DeadLetterHeaders.OFFSET)).getBytes(UTF_8));
+        }
+        return headers;
     }
 
     private Resent write(Letter letter, ProducerRecord<byte[], byte[]> event, String by) {

@@ -24,6 +24,9 @@ final class FeatureRoutes {
         List<FeatureLookup> lookups = request.tables().stream()
                 .map(wanted -> new FeatureLookup(tables.open(context, wanted.name()), wanted))
                 .toList();
+        List<String> warnings = lookups.stream()
+                .flatMap(lookup -> tables.checkedWarnings(context, lookup.table()).stream())
+                .toList();
         List<List<@Nullable StoredRow>> rows = FeatureLookup.findAtOnce(lookups, request.keys());
         long nowMillis = System.currentTimeMillis();
         JsonBytes json = new JsonBytes().ascii("{\"results\":[");
@@ -38,9 +41,7 @@ final class FeatureRoutes {
             json.ascii("}");
         }
         json.ascii("]");
-        List<String> warnings = lookups.stream()
-                .flatMap(lookup -> tables.staleness(lookup.table()).stream())
-                .toList();
+
         if (!warnings.isEmpty()) {
             json.ascii(",\"warnings\":").raw(JsonResponses.bytes(warnings));
         }

@@ -3,6 +3,7 @@ package io.millrace.serve.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.javalin.http.Context;
 import io.millrace.base.CpuShares;
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.serve.log.ExactJson;
@@ -318,11 +319,19 @@ final class TableRoutes {
         return tables.staleness(table);
     }
 
+    /** The warnings for a read of the newest rows. Fails as other reads do. */
+    List<String> checkedWarnings(Context context, ServedTable table) {
+        ReadPoint point = read(context, table, false);
+        return point == null ? staleness(table) : point.warnings();
+    }
+
     /** Null if the table was replaced while the read waited; the request then starts over with the new one. */
     private @Nullable ReadPoint read(Context context, ServedTable table, boolean waits) {
         CpuShares.ofProcess().noteUrgent();
         try {
-            return tables.read(List.of(table), waits);
+            ReadPoint point = tables.read(List.of(table), waits);
+            point.of(table).requireAnswer();
+            return point;
         } catch (MillraceException e) {
             if (table.hasEnded()
                     && tables.find(table.descriptor().name())
@@ -332,7 +341,10 @@ final class TableRoutes {
             }
             context.header("Retry-After", "1");
             throw new ApiException(
-                    503, "read_unavailable", e.getMessage(), Objects.requireNonNullElse(e.hint(), "Try again."));
+                    503,
+                    e.code() == ErrorCode.DATA ? "failing_rows" : "read_unavailable",
+                    e.getMessage(),
+                    Objects.requireNonNullElse(e.hint(), "Try again."));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.sql.table;
 
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.serve.store.Restriction;
 import io.millrace.serve.store.RowCursor;
 import io.millrace.serve.store.RowSnapshot;
@@ -7,6 +9,8 @@ import io.millrace.serve.store.Search;
 import io.millrace.serve.store.Selection;
 import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +28,7 @@ public final class TableAccess {
     private long skippedSegments;
     private long overlayRows;
 
-    /** Fails unless the client may read the table, and the table is loaded. */
+    /** Fails unless the client may read the table, and the table is loaded and has the answer to its query. */
     public TableAccess(TableMoment table, TableRights rights, Overlay.Provider overlays) {
         this(table, rights.rowsOf(table.descriptor()), overlays);
     }
@@ -33,6 +37,12 @@ public final class TableAccess {
         this.table = table;
         this.overlays = overlays;
         this.visible = table.restriction(rows);
+        try {
+            table.requireAnswer();
+        } catch (MillraceException e) {
+            throw new SqlFailure(
+                    e.code() == ErrorCode.DATA ? SqlState.DATA : SqlState.SQL_UNAVAILABLE, e.getMessage(), e.hint());
+        }
         SqlTable.requireReadable(table.descriptor().name(), table.state(), table.isSettled());
     }
 

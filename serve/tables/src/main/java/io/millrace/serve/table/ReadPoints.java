@@ -13,7 +13,7 @@ public interface ReadPoints {
      * Called once for a statement,  on the reader's thread and outside any lock. It may
      * block.
      *
-     * @param tables not empty; the result has a moment for each
+     * @param tables not empty; the result has a moment for each, which {@linkplain TableMoment#requireAnswer refuses} rows that are no answer
      * @param includeAcknowledged whether the moments must include every write that was acknowledged before this call
      * @throws MillraceException if there is no such point in time; the client gets status 503 or SQLSTATE 55000
      */
@@ -22,6 +22,11 @@ public interface ReadPoints {
     /** Why the present rows of a table are not current, for readers that follow it; empty if they are. It does not block. */
     default List<String> staleness(TableDescriptor table) {
         return List.of();
+    }
+
+    /** Whether a read of a table would fail now. It does not block. */
+    default boolean failsReads(ServedTable table) {
+        return false;
     }
 
     /** The pipeline that writes a table, if it has not delivered a result in this process. It does not block. */

@@ -159,9 +159,12 @@ public final class ServedTables {
                         .orElse(own);
     }
 
-    /** Whether a table lacks its rows, because it is being rewritten or its pipeline has not run yet. */
+    /** Whether a table lacks its rows, because it is being rewritten, its pipeline has not run yet, or its reads fail. */
     public boolean isIncomplete(TableMoment table) {
         return withheld.containsKey(table.descriptor().name())
+                || find(table.descriptor().name())
+                        .filter(readPoints::failsReads)
+                        .isPresent()
                 || state(table.descriptor(), table.state()).word() == TableState.Word.PENDING;
     }
 

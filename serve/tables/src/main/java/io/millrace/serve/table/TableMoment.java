@@ -31,14 +31,38 @@ public final class TableMoment {
 
     private final RowSnapshot rows;
     private final Status status;
+    /** Throws if the rows are not an answer that may be given. */
+    private final Runnable check;
 
     record Status(long generation, long sequence, @Nullable Long epoch, TableState state, boolean isSettled) {}
 
     TableMoment(ServedTable table, RowSnapshot rows, Status status) {
+        this(table, rows, status, () -> {});
+    }
+
+    private TableMoment(ServedTable table, RowSnapshot rows, Status status, Runnable check) {
+        this.check = check;
         this.table = table;
 
         this.rows = rows;
         this.status = status;
+    }
+
+    /** The same with a further check for {@link #requireAnswer}. A statement may name a table without reading it, so choosing its point does not fail. */
+    public TableMoment checkedBy(Runnable other) {
+        return new TableMoment(table, rows, status, () -> {
+            check.run();
+            other.run();
+        });
+    }
+
+    /**
+     * Called before a client's read uses the rows.
+     *
+     * @throws io.millrace.data.MillraceException if they are not the answer to the table's query
+     */
+    public void requireAnswer() {
+        check.run();
     }
 
     public TableDescriptor descriptor() {
@@ -133,7 +157,7 @@ public final class TableMoment {
 
     /** The same rows, known to be whole epochs although the table may not have settled yet. */
     public TableMoment asSettled() {
-        return new TableMoment(table, rows, new Status(status.generation(), sequence(), epoch(), state(), true));
+        return new TableMoment(table, rows, new Status(status.generation(), sequence(), epoch(), state(), true), check);
     }
 
     /** What every answer from these rows has to say. */
@@ -226,7 +250,7 @@ public final class TableMoment {
     }
 
     private TableMoment with(RowSnapshot fewer) {
-        return new TableMoment(table, fewer, status);
+        return new TableMoment(table, fewer, status, check);
     }
 
     private StoredRow stored(Row row) {
