@@ -10,7 +10,7 @@ CREATE TABLE accounts (id INT, g STRING, n INT, x DOUBLE, d TIMESTAMP(3), PRIMAR
     'scan.startup.mode' = 'earliest-offset', 'format' = 'debezium-json');
 CREATE TABLE lines (n INT, g STRING, m BIGINT, p DECIMAL(10, 2))
   WITH ('connector' = 'kafka', 'topic' = 'lines', 'properties.bootstrap.servers' = '${BROKER}',
-    'scan.startup.mode' = 'earliest-offset', 'format' = 'debezium-json');
+    'scan.startup.mode' = 'earliest-offset', 'properties.millrace.exact-changes' = 'true', 'format' = 'debezium-json');
 CREATE TABLE events (ts TIMESTAMP(3) NOT NULL, id INT NOT NULL, g STRING, n INT, x DOUBLE, WATERMARK FOR ts AS ts - INTERVAL '5' SECOND)
   WITH ('connector' = 'kafka', 'topic' = 'events', 'properties.bootstrap.servers' = '${BROKER}',
     'scan.startup.mode' = 'earliest-offset', 'format' = 'json');

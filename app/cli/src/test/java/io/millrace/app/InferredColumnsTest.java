@@ -63,6 +63,26 @@ class InferredColumnsTest {
     }
 
     @Test
+    void aValueWithMoreDigitsWidensItsColumnAndOneOfAnotherKindDoesNot() throws Exception {
+        Files.writeString(folder.resolve("sources.sql"), SOURCE.formatted(""));
+        Files.createDirectories(folder.resolve(".millrace/columns"));
+        Files.writeString(folder.resolve(".millrace/columns/sales.sql"), KEPT);
+        Files.writeString(folder.resolve("views.sql"), """
+                CREATE MATERIALIZED VIEW total AS SELECT SUM(items) AS items FROM sales;
+                CREATE MATERIALIZED VIEW twice AS SELECT CAST(items * 2 AS INT) AS items FROM total;
+                """);
+        try (RunningFolder up = new RunningFolder(folder, 2)) {
+            up.post("/api/topics/sales", List.of(Map.of("items", 10), Map.of("items", "n/a"), Map.of("items", 5)));
+            up.awaitRows("total", "15");
+            up.post("/api/topics/sales", Map.of("items", 2.5));
+            up.awaitRows("twice", "35");
+            up.post("/api/topics/sales", Map.of("items", 0.125));
+            up.awaitRows("total", "17.625000");
+        }
+        assertThat(folder.resolve(".millrace/columns/sales.sql")).content().contains("`items` DECIMAL(38, 6)");
+    }
+
+    @Test
     void checkUsesWhatIsKeptAndKeepsThePlacesOfErrors() throws Exception {
         Files.writeString(folder.resolve("a.sql"), SOURCE.formatted("(WATERMARK FOR sold AS sold)") + """
                 CREATE TABLE n AS SELECT SUM(items) AS n FROM sales""");

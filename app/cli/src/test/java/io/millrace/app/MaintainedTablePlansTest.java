@@ -323,6 +323,8 @@ class MaintainedTablePlansTest {
                 + ");";
         String sum = table + "CREATE MATERIALIZED VIEW t" + WITH + "AS SELECT SUM(cents) AS cents FROM accounts";
         PlannedScript normalized = plan(sum);
+        assertThatThrownBy(() -> plan(sum.replace(" PRIMARY KEY NOT ENFORCED", "")))
+                .hasMessageContaining("Table 'accounts' has change events, so it needs a PRIMARY KEY");
         PlannedScript plain = plan("SET '" + option + "' = 'false';" + sum);
         PlannedScript byFlink = plan("SET 'table.exec.source.cdc-events-duplicate' = 'true';" + sum);
         PlannedScript copy = plan(table + "CREATE TABLE seen WITH ('connector' = 'print') AS SELECT * FROM accounts");

@@ -35,20 +35,20 @@ class NamedFilesTest {
 
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(run.out()).isEqualTo("""
-                Name  People  Since       visitor
-                ----  ------  ----------  -------
-                Åbo   195.25  1229-05-13  Jo
-                Köln  1080.5  1288-02-01  NULL
+                Name   People  Since       visitor
+                ----  -------  ----------  -------
+                Åbo    195.25  1229-05-13  Jo
+                Köln  1080.50  1288-02-01  NULL
                 (2 rows)
-                name    type    null  key   extras  watermark
-                ------  ------  ----  ----  ------  ---------
-                Name    STRING  true  NULL  NULL    NULL
-                People  DOUBLE  true  NULL  NULL    NULL
-                Since   DATE    true  NULL  NULL    NULL
+                name    type            null  key   extras  watermark
+                ------  --------------  ----  ----  ------  ---------
+                Name    STRING          true  NULL  NULL    NULL
+                People  DECIMAL(18, 2)  true  NULL  NULL    NULL
+                Since   DATE            true  NULL  NULL    NULL
                 (3 rows)
                 CREATE TABLE `towns` (
                   `Name` STRING,
-                  `People` DOUBLE,
+                  `People` DECIMAL(18, 2),
                   `Since` DATE
                 ) WITH (
                   'connector' = 'filesystem',

@@ -145,7 +145,7 @@ class SqlCommandTest {
     }
 
     @Test
-    void tellsWhichLinesCouldNotBeRead() throws Exception {
+    void failsAndTellsWhichLinesCouldNotBeRead() throws Exception {
         Path file = Files.writeString(folder.resolve("boats.csv"), "Aino,3.5\nVellamo,long\nAhti,12\nTuuli,wide\n");
         String table = "CREATE TABLE boats (name STRING, metres DOUBLE) WITH ('connector' = 'filesystem', 'path' = '"
                 + file + "', 'format' = 'csv');\n";
@@ -154,11 +154,11 @@ class SqlCommandTest {
         Files.writeString(file, "Aino 3.5\nVellamo 8\n");
         CommandRun none = CommandRun.of("sql", table + "SELECT name, metres FROM boats", "--format", "csv");
 
-        assertThat(some.exitCode()).as(some.err()).isZero();
+        assertThat(some.exitCode()).as(some.err()).isEqualTo(1);
         assertThat(some.out().lines()).containsExactly("name,metres", "Aino,3.5", "Ahti,12.0");
         assertThat(some.err())
                 .startsWith(
-                        "2 of 4 lines could not be read; boats.csv line 2: 'metres' is not a valid DOUBLE: 'long'\n");
+                        "error: 2 of 4 lines could not be read; boats.csv line 2: 'metres' is not a valid DOUBLE: 'long'\n");
         assertThat(none.exitCode()).as("nothing was read").isEqualTo(1);
         assertThat(none.err())
                 .startsWith("error: None of the 2 lines could be read; boats.csv line 1: not 2 fields: 1");

@@ -7,6 +7,7 @@ import io.millrace.data.NearestName;
 import io.millrace.data.NotNativeException;
 import io.millrace.data.SecretOptions;
 import io.millrace.dataflow.TableDefinition;
+import io.millrace.plan.InferredTable;
 import io.millrace.plan.postgres.ClientTypes;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.FallbackKey;
@@ -52,9 +54,10 @@ public final class TableOptions {
     public TableOptions(TableDefinition table) {
         this(table, "", new TreeSet<>());
         allow(OF_THE_PLAN);
-        if (table.options().containsKey(ClientTypes.KEY)) {
-            known.add(ClientTypes.KEY); // the planner adds it, and no message offers it
-        }
+        // Millrace adds these, and no message offers them.
+        Stream.of(ClientTypes.KEY, InferredTable.KEY)
+                .filter(table.options()::containsKey)
+                .forEach(known::add);
     }
 
     private TableOptions(TableDefinition table, String prefix, SortedSet<String> known) {

@@ -1,5 +1,7 @@
 package io.millrace.dataflow;
 
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +73,18 @@ public interface SplitOutput {
      *
      * @param reason which events, as a clause for the user
      */
-    default void lost(String split, String reason) {}
+    default void lost(String split, String reason) {
+        throw gap(reason);
+    }
+
+    /** The failure of a reader that has no way to accept a loss. */
+    static MillraceException gap(String reason) {
+        return new MillraceException(
+                ErrorCode.NOT_FOUND,
+                "Reading stops, because " + reason,
+                "Keep events longer. A pipeline that keeps its state in 'millrace up' can be told to continue without them.",
+                null);
+    }
 
     /** The time between the last epoch of the previous run and the start of this one; 0 at the first start. */
     default long downtimeMillis() {

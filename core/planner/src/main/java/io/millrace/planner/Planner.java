@@ -113,7 +113,8 @@ public final class Planner {
     }
 
     private static PlannedScript compile(Script script, List<String> files, PlannerOptions options) {
-        return ScriptCompiler.compile(script, options).of(sql(script, files));
+        return ColumnlessTable.marked(ScriptCompiler.compile(script, options), script.statements())
+                .of(sql(script, files));
     }
 
     /** The plans with this {@link PlannedScript#sql} that any release has left in the cache. */

@@ -114,7 +114,8 @@ final class SqlCorpus {
             }
             script.append("CREATE TABLE " + head[1] + " (" + String.join(", ", parts) + ") WITH ('connector' = 'kafka',"
                     + " 'topic' = 't', 'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset',"
-                    + " 'format' = '" + (head[2].equals("APPEND") ? "json" : "debezium-json") + "');\n");
+                    + " 'properties.millrace.exact-changes' = 'true', 'format' = '"
+                    + (head[2].equals("APPEND") ? "json" : "debezium-json") + "');\n");
         }
         return script + sections[1];
     }

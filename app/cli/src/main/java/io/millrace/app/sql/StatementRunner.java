@@ -16,7 +16,6 @@ import io.millrace.planner.SqlSession;
 import io.millrace.planner.collect.CollectedRows;
 import io.millrace.planner.result.PlannedQuery;
 import io.millrace.planner.result.PlannedScript;
-import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.result.SqlResult;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
@@ -302,13 +301,13 @@ public final class StatementRunner implements AutoCloseable {
             collected.close();
             terminal.clearLine();
         }
+        if (query.script().sources().stream().anyMatch(table -> table.options().containsKey("path"))) {
+            requireReader(rows);
+            deadLetters.requireWholeFiles(rowsRead);
+        }
         rows.end();
         requireReader(rows);
         deadLetters.tell(rowsRead, terminal);
-        if (deadLetters.hasUnread() && query.script().sources().stream().anyMatch(PlannedTable::isNamedFile)) {
-            terminal.say(
-                    "Another type may fit them: SHOW CREATE TABLE with the name of the file prints a declaration that you can edit.");
-        }
     }
 
     /** Nobody may read any more ({@code | head}), or the disk that it goes to may be full. */

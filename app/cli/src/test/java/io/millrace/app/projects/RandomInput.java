@@ -42,7 +42,9 @@ final class RandomInput {
                         case UPSERTS ->
                             ", PRIMARY KEY (k) NOT ENFORCED) WITH ('connector' = 'upsert-kafka', " + kafka
                                     + "'key.format' = 'json', 'value.format' = 'json')";
-                        case CHANGES -> ") WITH (" + fromStart + "'format' = 'debezium-json')";
+                        case CHANGES ->
+                            ") WITH (" + fromStart
+                                    + "'format' = 'debezium-json', 'properties.millrace.exact-changes' = 'true')";
                     };
         }
     }

@@ -102,6 +102,11 @@ public final class TemporalText {
         nanoOfMillisecond = nanos;
     }
 
+    /** Whether a type of this precision, which is 3 or more, would cut the timestamp read last. */
+    public boolean exceeds(int precision) {
+        return nanoOfMillisecond % NumberText.powerOfTen(Math.min(6, 9 - precision)) != 0;
+    }
+
     boolean hasDigitsAfterMillis() {
         return nanoOfMillisecond != 0;
     }

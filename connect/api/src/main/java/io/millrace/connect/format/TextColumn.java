@@ -35,6 +35,8 @@ public final class TextColumn {
     private boolean isIso = true;
     private boolean hasPoint;
     private boolean hasComma;
+    private final NumberDigits withPoint = new NumberDigits();
+    private final NumberDigits withComma = new NumberDigits();
     private final Map<String, Integer> nothing = new HashMap<>();
 
     /** A text of the column. */
@@ -86,6 +88,12 @@ public final class TextColumn {
             misfit = new Example(value, line);
         }
         kinds = both;
+        if ((kinds & TextKinds.POINT_STYLES) != 0) {
+            withPoint.add(value, '.');
+        }
+        if ((kinds & TextKinds.COMMA_STYLES) != 0) {
+            withComma.add(value, ',');
+        }
         hasPoint |= value.indexOf('.') >= 0;
         hasComma |= value.indexOf(',') >= 0;
         isIso &= value.length() > 4 && (value.charAt(4) == '-' || value.charAt(2) == ':');
@@ -146,8 +154,11 @@ public final class TextColumn {
         } else if ((found & TextKinds.WHOLE) != 0) {
             return new BigIntType();
         } else if ((found & numbers) != 0) {
-            boolean hasFraction = (numbers & TextKinds.COMMA_STYLES) != 0 ? hasComma : hasPoint;
-            return hasFraction || numbers == TextKinds.POINT ? new DoubleType() : new BigIntType();
+            boolean isComma = (numbers & TextKinds.COMMA_STYLES) != 0;
+            LogicalType number = (isComma ? withComma : withPoint).type();
+            return (isComma ? hasComma : hasPoint) || numbers == TextKinds.POINT || number instanceof DoubleType
+                    ? number
+                    : new BigIntType();
         } else if ((found & TextKinds.TIME) != 0) {
             return new TimeType(fractionDigits == 0 ? 0 : MILLIS);
         } else if ((found & TextKinds.in(order, TextKinds.DATE)) != 0) {

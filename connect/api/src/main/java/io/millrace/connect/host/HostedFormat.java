@@ -71,6 +71,13 @@ final class HostedFormat implements Format {
 
     @Override
     public Supplier<Decoder> decoders(TableOptions options, DecoderRequest request) {
+        Supplier<Decoder> exact = exactDecoders(options, request);
+        return RespelledChanges.FORMATS.contains(identifier)
+                ? () -> new RespelledChanges(exact.get(), request.type())
+                : exact;
+    }
+
+    private Supplier<Decoder> exactDecoders(TableOptions options, DecoderRequest request) {
         if (decoding == null) {
             throw options.wrong("format '" + identifier + "' cannot be read", "Use it for a target of INSERT INTO.");
         }

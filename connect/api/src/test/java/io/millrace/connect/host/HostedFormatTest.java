@@ -57,6 +57,18 @@ class HostedFormatTest {
     }
 
     @Test
+    void findsFieldsWhoseNamesAreInAnotherCase() throws Exception {
+        String camel = NEW.replace("name", "Name").replace("price", "PRICE");
+
+        assertThat(decode("debezium-json", "{\"schema\": {}, \"payload\": " + event(OLD, camel, "u") + "}"))
+                .containsExactly("-U" + OLD_ROW, "+U" + NEW_ROW);
+        assertThat(decode("canal-json", "{\"type\": \"INSERT\", \"data\": [" + camel + "]}"))
+                .containsExactly("+I" + NEW_ROW);
+        assertThatThrownBy(() -> decode("debezium-json", event(null, "{\"ID\": 1, \"Id\": 2}", "c")))
+                .hasMessageContaining("several fields could be 'id'");
+    }
+
+    @Test
     void readsDebeziumWithAndWithoutItsSchema() throws Exception {
         for (String declared : List.of("false", "true")) {
             TableOptions options = options("debezium-json", "debezium-json.schema-include", declared);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.RowType;
 
 /**
  * Files, as {@code CREATE TABLE} declares them.
@@ -46,14 +47,20 @@ public record DeclaredFile(String name, String body, List<String> doubts, String
     }
 
     /** The column definitions, one on each line. */
-    static String columns(FoundTable found) {
-        return found.columns().stream()
+    static String columns(RowType type) {
+        return columns(type.getFields().stream()
+                .map(field -> new FoundTable.Column(field.getName(), field.getType()))
+                .toList());
+    }
+
+    static String columns(List<FoundTable.Column> columns) {
+        return columns.stream()
                 .map(column -> "  `" + column.name().replace("`", "``") + "` " + sql(column.type()))
                 .collect(Collectors.joining(",\n"));
     }
 
     private static String body(FoundTable found, Map<String, String> options) {
-        String columns = columns(found);
+        String columns = columns(found.columns());
         String with = options.entrySet().stream()
                 .map(option ->
                         "  '" + option.getKey() + "' = '" + option.getValue().replace("'", "''") + "'")

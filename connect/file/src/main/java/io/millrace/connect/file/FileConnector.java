@@ -185,7 +185,10 @@ public final class FileConnector implements Connector {
     }
 
     private static String path(TableOptions options) {
-        String path = options.get(FileSystemConnectorOptions.PATH);
+        return path(options.get(FileSystemConnectorOptions.PATH));
+    }
+
+    static String path(String path) {
         try {
             URI uri = URI.create(path);
             if (uri.getScheme() != null && uri.getScheme().length() > 1) {

@@ -1,5 +1,7 @@
 package io.millrace.connect.file;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.FileSample;
@@ -26,7 +28,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.table.factories.FactoryUtil;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out how files have to be declared that a statement names: their format, their columns and how they are written. */
@@ -95,8 +99,39 @@ public final class FileInference {
         Map<String, String> json = Map.of(FactoryUtil.FORMAT.key(), "json");
         TableOptions options = new TableOptions(new TableDefinition("", "", RowType.of(), List.of(), List.of(), json));
         FileSample sample = new FileSample(Path.of(""), lines.toByteArray(), true, "");
-        return DeclaredFile.columns(
-                Formats.find(options, FactoryUtil.FORMAT).orElseThrow().find(List.of(sample)));
+        return DeclaredFile.columns(Formats.find(options, FactoryUtil.FORMAT)
+                .orElseThrow()
+                .find(List.of(sample))
+                .columns());
+    }
+
+    /**
+     * Column definitions with the numbers and timestamps widened so that these events fit too.
+     *
+     * @param columns from {@link #columnsOfJson}
+     */
+    public static String widenedFor(List<byte[]> events, String columns) {
+        LogicalType type = typeOf(columns);
+        for (byte[] event : events) {
+            try {
+                JsonNode json = Json.mapper()
+                        .reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                        .readTree(event);
+                type = WiderTypes.ofAll(type, json.isArray() ? json : List.of(json));
+            } catch (IOException e) {
+                // No type makes it JSON.
+            }
+        }
+        return type.equals(typeOf(columns)) ? columns : DeclaredFile.columns((RowType) type);
+    }
+
+    private static LogicalType typeOf(String columns) {
+        return LogicalTypeParser.parse("ROW<" + columns + ">", FileInference.class.getClassLoader());
+    }
+
+    /** Whether a path of {@link #find} covers a file. */
+    public static boolean includes(String path, String file) {
+        return PathPattern.of(path).includes(FileLocation.of(file));
     }
 
     private static List<Path> files(String path) {

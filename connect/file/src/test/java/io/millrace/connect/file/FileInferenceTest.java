@@ -57,7 +57,7 @@ class FileInferenceTest {
                 (
                   `from` STRING,
                   `to` STRING,
-                  `miles` DOUBLE
+                  `miles` DECIMAL(18, 1)
                 ) WITH (
                   'connector' = 'filesystem',
                   'path' = '%s',
@@ -77,7 +77,10 @@ class FileInferenceTest {
             delimiterString = " => ",
             value = {
                 "1|-20|3000000000 => BIGINT",
-                "1|2.5|-0.25|1.5e-7 => DOUBLE",
+                "1|2.5|-0.25|1.5e-7 => DECIMAL(18, 8)",
+                "0.30000000000000004|1 => DECIMAL(38, 17)",
+                "2.5|NaN => DOUBLE",
+                "2.5|1e+300 => DOUBLE",
                 "1|| NULL |3 => BIGINT, 'csv.null-literal' = 'NULL'",
                 "true|False => BOOLEAN",
                 "2024-01-31|2024-02-01 => DATE",
@@ -90,10 +93,10 @@ class FileInferenceTest {
                 "31 Dec 2024 10:00|1 Feb 2025 9:30 => TIMESTAMP(3)",
                 "31/12/2024|01/02/2025 => DATE, 'csv.date-order' = 'DMY'",
                 "12/31/2024 1:45 PM|01/02/2025 12:05 AM => TIMESTAMP(3), 'csv.date-order' = 'MDY'",
-                "12,5|1000,25 => DOUBLE, 'csv.decimal-separator' = ','",
-                "12,5|1.000,25 => DOUBLE, 'csv.decimal-separator' = ',', 'csv.thousands-separator' = '.'",
+                "12,5|1000,25 => DECIMAL(18, 2), 'csv.decimal-separator' = ','",
+                "12,5|1.000,25 => DECIMAL(18, 2), 'csv.decimal-separator' = ',', 'csv.thousands-separator' = '.'",
                 "1 000|12 000 000 => BIGINT, 'csv.decimal-separator' = ',', 'csv.thousands-separator' = ' '",
-                "1,000.5|12 => DOUBLE, 'csv.thousands-separator' = ','",
+                "1,000.5|12 => DECIMAL(18, 1), 'csv.thousands-separator' = ','",
                 "1,000,000|12 => BIGINT, 'csv.thousands-separator' = ','",
                 // what would lose something as a number
                 "00100|20500 => STRING",
@@ -130,17 +133,17 @@ class FileInferenceTest {
                 .startsWith("line 2, column 'v': '1,250' may be in thousands or a fraction; set"
                         + " 'csv.decimal-separator' to '.' or ','");
         assertThat(find("c.csv", "v;w\n1.250;a\n").doubts()).hasSize(1);
-        assertThat(words(find("c.csv", "v,w\n1.250,a\n"))).startsWith("`v` DOUBLE");
+        assertThat(words(find("c.csv", "v,w\n1.250,a\n"))).startsWith("`v` DECIMAL(18, 3)");
 
         // Another column says how this file is written.
-        assertThat(words(find("d.csv", "v;w\n1.250;0,5\n"))).startsWith("`v` BIGINT, `w` DOUBLE");
+        assertThat(words(find("d.csv", "v;w\n1.250;0,5\n"))).startsWith("`v` BIGINT, `w` DECIMAL(18, 1)");
     }
 
     /** A total, a unit, a remark in one cell: the column is text, and what made it so is said. */
     @Test
     void whatMakesAColumnTextIsNamed() throws Exception {
         DeclaredFile total = find("a.csv", "id,amount\n1,2.5\n2,3.5\n3,4.5\nTotal,10.5\n");
-        assertThat(words(total)).isEqualTo("`id` STRING, `amount` DOUBLE");
+        assertThat(words(total)).isEqualTo("`id` STRING, `amount` DECIMAL(18, 1)");
         assertThat(total.doubts())
                 .singleElement()
                 .asString()
@@ -207,8 +210,9 @@ class FileInferenceTest {
                 {"id": 1, "at": "2024-05-01T09:12:00Z", "zip": "00100", "price": 7, "tags": ["a"], "home": {"city": "Åbo"}, "any": 1}
                 {"id": 2, "price": 7.5, "tags": [], "home": null, "any": "x", "day": "2024-05-01", "more": {"n": [{"x": true}]}}
                 """;
-        String expected = "`id` BIGINT, `at` TIMESTAMP_LTZ(3), `zip` STRING, `price` DOUBLE, `tags` ARRAY<STRING>,"
-                + " `home` ROW<`city` STRING>, `any` STRING, `day` DATE, `more` ROW<`n` ARRAY<ROW<`x` BOOLEAN>>>";
+        String expected =
+                "`id` BIGINT, `at` TIMESTAMP_LTZ(3), `zip` STRING, `price` DECIMAL(18, 1), `tags` ARRAY<STRING>,"
+                        + " `home` ROW<`city` STRING>, `any` STRING, `day` DATE, `more` ROW<`n` ARRAY<ROW<`x` BOOLEAN>>>";
         assertThat(words(find("a.jsonl", lines))).isEqualTo(expected);
         assertThat(words(find("a.log", "[" + lines.strip().replace("\n", ",\n") + "]")))
                 .isEqualTo(expected);
@@ -221,7 +225,27 @@ class FileInferenceTest {
                 {"mixed": 0.5, "whole": 1, "small": 0.5}
                 """;
 
-        assertThat(words(find("n.json", lines))).isEqualTo("`mixed` STRING, `whole` BIGINT, `small` DOUBLE");
+        assertThat(words(find("n.json", lines)))
+                .isEqualTo("`mixed` DECIMAL(38, 1), `whole` BIGINT, `small` DECIMAL(38, 1)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            BIGINT                 | 2.5                          | DECIMAL(38, 2)
+            BIGINT                 | 9223372036854775808          | DECIMAL(38, 0)
+            BIGINT                 | 2.0                          | BIGINT
+            BIGINT                 | "n/a"                        | BIGINT
+            DECIMAL(18, 1)         | 7                            | DECIMAL(18, 1)
+            DECIMAL(18, 2)         | 0.125                        | DECIMAL(38, 6)
+            DECIMAL(18, 2)         | 1e-300                       | DOUBLE
+            TIMESTAMP(3)           | "2024-05-01 09:30:00.250000" | TIMESTAMP(3)
+            TIMESTAMP_LTZ(3)       | "2024-05-01T09:30:00.2501Z"  | TIMESTAMP_LTZ(6)
+            ARRAY<ROW<`n` BIGINT>> | [{"n": 1}, {"N": 0.5}]       | ARRAY<ROW<`n` DECIMAL(38, 2)>>
+            """)
+    void aLaterValueWidensItsColumn(String type, String value, String wider) {
+        byte[] event = ("{\"v\": " + value + "}").getBytes(StandardCharsets.UTF_8);
+
+        assertThat(FileInference.widenedFor(List.of(event), "  `v` " + type)).isEqualTo("  `v` " + wider);
     }
 
     @Test
@@ -235,7 +259,7 @@ class FileInferenceTest {
         Files.writeString(folder.resolve("2024/old/a-3.csv"), "n,v\n1,x\n");
 
         assertThat(words(FileInference.find(folder + "/2024/a-*.csv*", Map.of())))
-                .isEqualTo("`n` BIGINT, `v` DOUBLE");
+                .isEqualTo("`n` BIGINT, `v` DECIMAL(18, 1)");
         assertThat(words(FileInference.find(folder + "/**/a-*", Map.of()))).isEqualTo("`n` BIGINT, `v` STRING");
         assertThat(FileInference.find(folder + "/2024/a-*.csv*", Map.of()).name())
                 .isEqualTo("a");

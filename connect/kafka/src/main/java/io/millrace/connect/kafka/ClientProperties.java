@@ -6,6 +6,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.plan.changelog.KeyedChangelogs;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
@@ -36,6 +37,9 @@ final class ClientProperties {
             "client.id.prefix",
             "register.consumer.metrics");
 
+    private static final Set<String> OURS =
+            Set.of(MovedKeys.PROPERTY, KeyedChangelogs.EXACT_EVENTS.substring("properties.".length()));
+
     /** A transaction takes milliseconds; its process may stand still for seconds. */
     private static final int TRANSACTION_TIMEOUT_MILLIS = 10_000;
 
@@ -51,7 +55,7 @@ final class ClientProperties {
         this.clientId = clientId;
         Map<String, String> forKafka = new HashMap<>(this.given);
         forKafka.keySet().removeAll(FLINKS);
-        forKafka.remove(MovedKeys.PROPERTY);
+        forKafka.keySet().removeAll(OURS);
         this.clients = KafkaClients.of(forKafka, clientId);
         TokenAddresses.allow(this.given.get(TokenAddresses.PROPERTY));
     }
@@ -101,7 +105,7 @@ final class ClientProperties {
         known.addAll(ProducerConfig.configNames());
         known.addAll(AdminClientConfig.configNames());
         known.addAll(FLINKS);
-        known.add(MovedKeys.PROPERTY);
+        known.addAll(OURS);
         for (String name : names) {
             if (!known.contains(name)) {
                 String meant = NearestName.of(name, known)

@@ -93,13 +93,7 @@ public final class KafkaConnector implements KafkaBackedConnector {
 
     @Override
     public Contract contract() {
-        Contract reading = (upsert ? Contract.SOURCE_AND_KEYED_SINK : Contract.SOURCE)
-                .limiting(
-                        Clause.GAPS,
-                        table -> !table.options()
-                                .getOrDefault("properties.auto.offset.reset", "none")
-                                .equals("none"),
-                        "With `properties.auto.offset.reset`, events that expire unread are only logged.");
+        Contract reading = upsert ? Contract.SOURCE_AND_KEYED_SINK : Contract.SOURCE;
         return !upsert
                 ? reading
                 : reading.limiting(

@@ -59,8 +59,8 @@ final class LostPositions {
      *
      * @param begun partitions that this reader has read from: what is left of their logs it has had; of another, whose
      *     position was remembered from earlier, the whole log may be new
-     * @param offsetReset what the table wants where the beginning of the log has passed a position: {@code earliest},
-     *     {@code latest}, or {@code none} to fail
+     * @param offsetReset what the table wants where the beginning of the log has passed the position of its first start:
+     *     {@code earliest}, {@code latest}, or {@code none} to fail
      */
     static Map<TopicPartition, Long> goOn(
             Fetcher consumer,
@@ -91,18 +91,18 @@ final class LostPositions {
                 found.put(partition, next);
                 return;
             }
-            if (offsetReset.equals("none")) {
+            boolean isFirstStart = !begun.contains(partition);
+            if (isFirstStart && offsetReset.equals("none")) {
                 throw new MillraceException(
                                 ErrorCode.NOT_FOUND,
                                 "the events from offset " + position + " to " + beginning + " of " + partition
                                         + " were deleted before they were read",
-                                "Set 'properties.auto.offset.reset' to 'earliest' to continue without them, and keep events"
-                                        + " longer ('retention.ms' of the topic).",
+                                "Start at a later offset. For 'group-offsets', set 'properties.auto.offset.reset' to 'earliest'.",
                                 lost)
                         .with("table", table);
             }
             onExpiry.report(partition, position, beginning);
-            long next = offsetReset.equals("latest") ? end : beginning;
+            long next = isFirstStart && offsetReset.equals("latest") ? end : beginning;
             LOG.warn(
                     "The events from offset {} to {} of {} were deleted before they were read (table={}); keep them longer"
                             + " ('retention.ms' of the topic). Reading continues at {}.",

@@ -140,12 +140,11 @@ record ScanRange(
         return start == ScanStartupMode.GROUP_OFFSETS || bound == ScanBoundedMode.GROUP_OFFSETS;
     }
 
-    /** What the consumer does when its position is not in the log any more, as Flink's connector has it. */
+    /** What the first start does when its position is not in the log any more. */
     String offsetReset(ClientProperties properties) {
         return switch (start) {
-            case GROUP_OFFSETS -> properties.offsetReset();
-            case LATEST_OFFSET, TIMESTAMP -> "latest";
-            case EARLIEST_OFFSET, SPECIFIC_OFFSETS -> "earliest";
+            case GROUP_OFFSETS, SPECIFIC_OFFSETS -> properties.offsetReset();
+            case EARLIEST_OFFSET, LATEST_OFFSET, TIMESTAMP -> "earliest";
         };
     }
 }

@@ -105,13 +105,10 @@ final class SplitMoves {
                         : reused);
     }
 
-    /** A table that sets {@code auto.offset.reset} has said what to do. Losses within recorded epochs are found by their replay. */
+    /** Losses within recorded epochs are found by their replay. */
     private void reportExpired(TopicPartition partition, long from, long to, SplitOutput output) {
         PartitionSplit split = splits.get(partition);
-        if (split == null
-                || !split.hasBegun()
-                || source.isFollowing()
-                || !source.scan().properties().offsetReset().equals("none")) {
+        if (split == null || !split.hasBegun() || source.isFollowing()) {
             return;
         }
         long first = Math.max(from, split.firstUnread(output));

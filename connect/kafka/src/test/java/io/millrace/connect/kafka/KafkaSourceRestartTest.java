@@ -134,9 +134,18 @@ class KafkaSourceRestartTest extends KafkaSourceCase {
                     .asString()
                     .startsWith("offsets 2 to 3 of " + topic + "-0 were deleted before");
         }
-        TableDefinition tolerant = events(topic, "properties.auto.offset.reset", "earliest");
-        try (Run run = again(tolerant, notes, Map.of(topic + "-0", 1L), Map.of())) {
-            assertThat(run.awaitRows(6).losses()).isEmpty();
+        TableDefinition ofGroup = events(
+                topic,
+                "scan.startup.mode",
+                "group-offsets",
+                "properties.group.id",
+                topic,
+                "properties.auto.offset.reset",
+                "latest");
+        try (Run run = again(ofGroup, notes, Map.of(topic + "-0", 1L), Map.of())) {
+            assertThat(run.awaitRows(6).losses())
+                    .as("the option is for the first start")
+                    .hasSize(1);
         }
     }
 

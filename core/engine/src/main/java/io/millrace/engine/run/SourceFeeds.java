@@ -44,7 +44,9 @@ final class SourceFeeds {
     private final CutInput cutInput = new CutInput(feeds);
     volatile boolean keepsRowPositions;
     volatile List<Transition.Skip> skips = List.of();
-    volatile BiConsumer<SplitName, String> onLoss = (split, reason) -> {};
+    volatile BiConsumer<SplitName, String> onLoss = (split, reason) -> {
+        throw SplitOutput.gap(reason);
+    };
     volatile long downtimeMillis;
 
     private final List<PolledReading> polled = new CopyOnWriteArrayList<>();

@@ -33,6 +33,9 @@ public final class KeyedChangelogs {
     public static final ConfigOption<Boolean> OPTION =
             ConfigOptions.key("millrace.changelog.normalize").booleanType().defaultValue(false);
 
+    /** An option of a table: no event is ever repeated, and each has whole rows. Flink's Kafka connector accepts any property. */
+    public static final String EXACT_EVENTS = "properties.millrace.exact-changes";
+
     private static final Pattern FORMAT = Pattern.compile("\\b(debezium|canal|maxwell|ogg)-");
 
     private KeyedChangelogs() {}
@@ -48,12 +51,20 @@ public final class KeyedChangelogs {
 
     /** Whether a node reads a table with a primary key and a format of changes. */
     public static boolean isRead(PlanNode node) {
+        return readsChanges(node) && !table(node).primaryKey().isEmpty();
+    }
+
+    /** Whether a node reads a table of changes that has no key, and does not say that it needs none. */
+    public static boolean lacksKey(PlanNode node) {
+        return readsChanges(node)
+                && table(node).primaryKey().isEmpty()
+                && !Boolean.parseBoolean(table(node).options().get(EXACT_EVENTS));
+    }
+
+    private static boolean readsChanges(PlanNode node) {
         CatalogTable.Definition table =
                 node instanceof TableSourceScan scan ? scan.source().table().definition() : null;
-        if (table == null || table.primaryKey().isEmpty()) {
-            return false;
-        }
-        Map<String, String> options = table.options();
+        Map<String, String> options = table == null ? Map.of() : table.options();
         return FORMAT.matcher(options.getOrDefault("value.format", options.getOrDefault("format", "")))
                 .lookingAt();
     }

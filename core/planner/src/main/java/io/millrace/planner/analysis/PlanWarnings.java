@@ -47,7 +47,7 @@ public final class PlanWarnings {
 
     /**
      * @param table {@code catalog.database.name} of the table that the text writes
-     * @throws io.millrace.planner.text.SqlError for {@link FrozenClocks}
+     * @throws io.millrace.planner.text.SqlError for {@link FrozenClocks}, and for a changelog without a key
      */
     public List<SqlWarning> of(String table, boolean isMaintained, QueryText text) {
         List<SqlWarning> warnings = new ArrayList<>();
@@ -62,6 +62,7 @@ public final class PlanWarnings {
                     FrozenClocks.refuse(plan, node, written.getObjectName(), text);
                     arrivalConditions(node, written.getObjectName(), text).forEach(warnings::add);
                 }
+                RepeatedEvents.requireKey(node, text);
                 RepeatedEvents.warning(plan, node, settings, text).ifPresent(warnings::add);
                 unboundedState(node, text).ifPresent(warnings::add);
             }

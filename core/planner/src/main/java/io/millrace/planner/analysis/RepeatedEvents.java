@@ -42,6 +42,21 @@ public final class RepeatedEvents {
         }
     }
 
+    /** Without a key, a second snapshot counts twice, and a delete that has only the key retracts a row of NULLs. */
+    static void requireKey(PlanNode node, QueryText text) {
+        if (!KeyedChangelogs.lacksKey(node)) {
+            return;
+        }
+        ObjectIdentifier table = ((TableSourceScan) node).source().table().identifier();
+        String name = table == null ? "" : table.getObjectName();
+        throw text.error(
+                text.find(Set.of(name.toUpperCase(Locale.ROOT)), List.of()),
+                "Table '" + name + "' has change events, so it needs a PRIMARY KEY",
+                "Declare the key that the table has in its database. If it has none, no event is ever repeated and each has the"
+                        + " whole row, give its Kafka table '" + KeyedChangelogs.EXACT_EVENTS + "' = 'true'.",
+                null);
+    }
+
     /** For a scan of a keyed changelog that is not normalized, unless the script says so. */
     static Optional<SqlWarning> warning(Plan plan, PlanNode node, Map<String, String> settings, QueryText text) {
         if (!KeyedChangelogs.isRead(node) || settings.containsKey(FLINKS_OPTION)) {

@@ -119,6 +119,11 @@ public record PlannedScript(
                 compiled, configuration, tables, inserts, jars, functions, files, sql, newWarnings, code, revision);
     }
 
+    public PlannedScript withTables(List<PlannedTable> newTables) {
+        return new PlannedScript(
+                compiled, configuration, newTables, inserts, jars, functions, files, sql, warnings, code, revision);
+    }
+
     public PlannedScript withPlan(String newPlanJson) {
         return new PlannedScript(
                 new PlanDocument(newPlanJson),

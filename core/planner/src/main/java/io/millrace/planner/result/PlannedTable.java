@@ -3,6 +3,7 @@ package io.millrace.planner.result;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.planner.text.Definitions;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,12 @@ public record PlannedTable(
         PHYSICAL,
         COMPUTED,
         METADATA
+    }
+
+    public PlannedTable withOption(String key, String value) {
+        Map<String, String> all = new LinkedHashMap<>(options);
+        all.put(key, value);
+        return new PlannedTable(identifier, name, isView, columns, primaryKey, all, isSource, isSink, eventTime);
     }
 
     /** The value of {@code 'connector'}, or an empty string for a view. */

@@ -1,6 +1,8 @@
 package io.millrace.planner.tables;
 
 import io.millrace.data.MillraceException;
+import io.millrace.plan.InferredTable;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
@@ -68,6 +70,23 @@ public final class ColumnlessTable {
             throw new SqlError(
                     e.code(), statement.file(), statement.position(name), String.valueOf(e.getMessage()), e.hint(), e);
         }
+    }
+
+    /** Gives the {@linkplain InferredTable mark} to the topics of a script that it declares in this way. */
+    public static PlannedScript marked(PlannedScript script, List<SqlStatement> statements) {
+        Map<String, String> fileByTopic = new HashMap<>();
+        statements.stream()
+                .flatMap(statement -> of(statement).stream())
+                .forEach(table -> fileByTopic.put(
+                        table.name.value() + " " + table.options.get("topic"),
+                        table.statement.file().name()));
+        return script.withTables(script.tables().stream()
+                .map(table -> {
+                    String topic = table.options().get("topic");
+                    String file = topic == null ? null : fileByTopic.get(table.name() + " " + topic);
+                    return file == null ? table : table.withOption(InferredTable.KEY, file);
+                })
+                .toList());
     }
 
     /** The statement with its columns. Places in messages still refer to the file. */

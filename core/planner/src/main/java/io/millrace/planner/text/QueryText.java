@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A statement with the definitions that it uses, in which the origin of a plan node is searched. A plan has no positions, so among several
@@ -78,7 +79,7 @@ public final class QueryText {
     }
 
     /** @param place from {@link #find} */
-    public SqlError error(SqlPosition place, String reason, String hint, Throwable failure) {
+    public SqlError error(SqlPosition place, String reason, String hint, @Nullable Throwable failure) {
         SqlStatement statement = statements.stream()
                 .filter(each -> each.file().name().equals(place.file()))
                 .findFirst()

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,9 +82,18 @@ public final class DeadLetterReport implements DeadLetters {
         }
     }
 
-    /** Whether there was something that could not be read. */
-    public synchronized boolean hasUnread() {
-        return !unread.isEmpty();
+    /** Fails if a line of a file was left out. An event of a topic cannot be corrected, but a file can. */
+    public synchronized void requireWholeFiles(long rowsRead) {
+        if (Stream.concat(unread.values().stream(), uncomputed.values().stream())
+                .anyMatch(kind -> isFile(kind.first()))) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    text(rowsRead),
+                    unread.isEmpty()
+                            ? "Exclude such rows with WHERE or CASE."
+                            : "Correct the file or the types of the table. The format's option ignore-parse-errors skips what is malformed.",
+                    null);
+        }
     }
 
     private static long count(Map<String, Kind> kinds) {

@@ -159,7 +159,8 @@ public final class PipelineStarter {
                     .toList();
             if (uncovered.isEmpty()) {
                 sayWhatIsNotNeeded(name, script);
-                DeadLetters placed = new PlacedDeadLetters(deadLetters, script.files());
+                DeadLetters placed =
+                        InferredMisfits.guarding(new PlacedDeadLetters(deadLetters, script.files()), script);
                 if (place.transitions() != null) {
                     place.transitions().checkDeliveries(name, script, this::link);
                 }

@@ -108,7 +108,8 @@ public final class QueryScan implements Scannable.Scan {
         checkEnds(graph);
         this.memory = ShadowMemory.forCopyOf("query of " + name);
         try {
-            this.pipeline = NativePipeline.start(memory.name(), graph, PipelineSettings.of(1, deadLetters));
+            this.pipeline = NativePipeline.start(
+                    memory.name(), graph, PipelineSettings.of(1, InferredMisfits.guarding(deadLetters, query)));
         } catch (RuntimeException e) {
             memory.close();
             throw e;

@@ -8,8 +8,12 @@ import io.millrace.data.Secrets;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.TopicScanner;
+import io.millrace.plan.InferredTable;
 import io.millrace.planner.catalog.StandaloneScript;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -20,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -28,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Infers the columns of a JSON topic from its newest events, by the rules for files.
  *
- * <p>A pipeline's state belongs to its columns, so they must not change with the events. A project keeps them, as SQL, in
+ * <p>A pipeline's state belongs to its columns, so they change only when a later value needs a wider type. A project keeps them, as SQL, in
  * {@code .millrace/columns/TOPIC.sql}.
  */
 public final class TopicColumns {
@@ -71,7 +76,7 @@ public final class TopicColumns {
         if (!isJson || !topic.matches("[\\w.-]+") || !options.containsKey(PROPERTIES + "bootstrap.servers")) {
             return Optional.empty();
         }
-        Path kept = keptFile(file, topic);
+        Path kept = keptFile(file.name(), topic);
         try {
             if (kept != null && Files.exists(kept)) {
                 return Optional.of(Files.readString(kept).strip());
@@ -105,10 +110,62 @@ public final class TopicColumns {
         }
     }
 
+    /**
+     * Keeps wider columns for an inferred table, if that lets events fit which it could not read.
+     *
+     * @throws MillraceException in that case, because the running version cannot go on
+     */
+    static synchronized void widen(PlannedTable table, List<byte[]> events) throws IOException {
+        String running = table.columns().stream()
+                .map(column ->
+                        SqlToken.quoted(column.name()) + " " + column.type().replace(" NOT NULL", ""))
+                .collect(Collectors.joining(", "));
+        if (FileInference.widenedFor(events, running).equals(running)) {
+            return;
+        }
+        String topic = table.options().getOrDefault("topic", "");
+        String reason = "An event of topic '" + topic + "' has more digits than the columns that were inferred";
+        Path kept = keptFile(table);
+        if (kept == null || !Files.exists(kept)) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    reason,
+                    "Declare the columns: 'millrace schema " + topic + "' writes the statement.",
+                    null);
+        }
+        AtomicFile.write(
+                kept, FileInference.widenedFor(events, Files.readString(kept).strip()) + "\n");
+        throw new MillraceException(
+                ErrorCode.DATA,
+                reason + ", so they were widened in " + kept,
+                "That is an edit of the views that read it, which 'millrace up' applies now.",
+                null);
+    }
+
+    /** The kept columns of a script's topics, as far as they are not those that it was planned with; empty if there are none. */
+    public static String keptSince(PlannedScript script) {
+        StringBuilder changed = new StringBuilder();
+        for (PlannedTable table : script.sources()) {
+            Path kept = keptFile(table);
+            try {
+                String columns = kept == null ? "" : Files.readString(kept).strip();
+                changed.append(script.sql().contains(columns) ? "" : columns);
+            } catch (IOException e) {
+                // They are inferred again at the next start.
+            }
+        }
+        return changed.toString();
+    }
+
+    private static @Nullable Path keptFile(PlannedTable table) {
+        String sqlFile = table.options().get(InferredTable.KEY);
+        return sqlFile == null ? null : keptFile(sqlFile, table.options().getOrDefault("topic", ""));
+    }
+
     /** Null if the SQL is in no project that has run. */
-    private static @Nullable Path keptFile(SqlFile file, String topic) {
+    private static @Nullable Path keptFile(String sqlFile, String topic) {
         try {
-            Path path = Path.of(file.name());
+            Path path = Path.of(sqlFile);
             Path data = StandaloneScript.projectOf(path).resolve(".millrace");
             return Files.isRegularFile(path) && Files.isDirectory(data)
                     ? data.resolve("columns").resolve(topic + ".sql")

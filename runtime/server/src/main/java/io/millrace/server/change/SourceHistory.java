@@ -170,8 +170,7 @@ public final class SourceHistory {
     @Nullable
     String gapSince(PlannedScript script, InputProgress progress) {
         return script.sources().stream()
-                .filter(source ->
-                        traits.isInKafka(source) && !source.options().containsKey("properties.auto.offset.reset"))
+                .filter(traits::isInKafka)
                 .map(source -> gapSince(topicInfos(source), progress))
                 .filter(Objects::nonNull)
                 .findFirst()

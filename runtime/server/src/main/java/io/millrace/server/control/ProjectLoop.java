@@ -104,6 +104,7 @@ public final class ProjectLoop implements AutoCloseable {
     private record Decision(String pipeline, CompletableFuture<Void> answer) {}
 
     private final RetriedSteps steps;
+    private final ChangedInputs inputs = new ChangedInputs();
 
     /** By pipeline, in the order in which they are due. A change stays here until it has been applied or replaced. */
     private final Map<String, ProjectWatcher.Change> unapplied = new LinkedHashMap<>();
@@ -326,6 +327,7 @@ public final class ProjectLoop implements AutoCloseable {
             });
             steps.attempt("update the row policies", factory.policies()::confirm);
         }
+        steps.attempt("follow the files and columns of sources", this::followInputs);
         steps.attempt("compare the jobs with the files", jobs::compareWithFiles);
         steps.attempt("update the editable tables", factory.editable()::update);
         takeUp(factory.plans().catalog());
@@ -422,6 +424,26 @@ public final class ProjectLoop implements AutoCloseable {
         return change.isInOtherFile()
                 && supervisors.containsKey(name)
                 && factory.redefinitions().postpone(factory.plans().catalog(), name);
+    }
+
+    /** A data file may have other columns now, so its pipeline is planned again too. */
+    private void followInputs() {
+        for (ChangedInputs.Change change : inputs.look(supervisors)) {
+            Pipeline pipeline =
+                    factory.plans().catalog().pipeline(change.pipeline()).orElse(null);
+            Supervisor supervisor = supervisors.get(change.pipeline());
+            if (pipeline == null || supervisor == null) {
+                continue;
+            }
+            factory.plans().refresh();
+            save(pipeline, "");
+            if (change.isData() && !factory.isStopped(pipeline.name())) {
+                notices.say(
+                        pipeline.name(), "A file that " + pipeline.name() + " reads has changed, and is read again.");
+                var unused = supervisor.restart();
+            }
+            replanReaders(pipeline.name());
+        }
     }
 
     private void replanReaders(String writer) {
@@ -525,6 +547,7 @@ public final class ProjectLoop implements AutoCloseable {
                 Supervisor supervisor = supervisors.computeIfAbsent(
                         pipeline.name(), added -> new Supervisor(added, factory, notices, revisions::progressed));
                 revisions.ordering(supervisor);
+                inputs.saving(pipeline.name());
                 supervisor.save(pipeline.file()::source, notice);
             }
         }
@@ -575,6 +598,7 @@ public final class ProjectLoop implements AutoCloseable {
         }
         controller.close();
         receivers.close();
+        inputs.close();
         decided.forEach(decision -> decision.answer().complete(null));
         all.forEach(Supervisor::end);
         all.forEach(Supervisor::close);

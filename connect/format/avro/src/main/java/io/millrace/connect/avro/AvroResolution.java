@@ -3,6 +3,7 @@ package io.millrace.connect.avro;
 import io.millrace.connect.format.BinaryCursor;
 import io.millrace.connect.format.DecodeException;
 import io.millrace.connect.format.DecoderRequest;
+import io.millrace.connect.format.FieldSpelling;
 import io.millrace.data.NotNativeException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -44,8 +45,15 @@ final class AvroResolution {
     static RecordSteps record(Schema writer, @Nullable Schema reader, DecoderRequest request) throws DecodeException {
         RowType type = request.type();
         RecordSteps.Builder steps = new RecordSteps.Builder();
+        List<String> names = writer.getFields().stream().map(Schema.Field::name).toList();
+        List<@Nullable String> spelled = new ArrayList<>();
+        for (int field = 0; field < type.getFieldCount(); field++) {
+            String column = type.getFieldNames().get(field);
+            spelled.add(
+                    request.needed().get(field) ? FieldSpelling.fieldOf(column, type.getFieldNames(), names) : null);
+        }
         for (Schema.Field written : writer.getFields()) {
-            int field = type.getFieldIndex(written.name());
+            int field = spelled.indexOf(written.name());
             int target = field < 0 ? -1 : request.columns().get(field);
             if (target < 0 || !request.needed().get(field)) {
                 steps.skip(written.schema());
@@ -67,7 +75,7 @@ final class AvroResolution {
             boolean isNeeded = request.needed().get(field);
             if (column >= 0 && !isNeeded) {
                 steps.constant(column, null);
-            } else if (column >= 0 && writer.getField(type.getFieldNames().get(field)) == null) {
+            } else if (column >= 0 && spelled.get(field) == null) {
                 steps.constant(column, missing(reader, type.getFieldNames().get(field), type.getTypeAt(field)));
             }
         }

@@ -156,7 +156,9 @@ class AvroConversionsTest {
         in.reset(bytes.toByteArray(), 0, bytes.size());
 
         LogicalType type = LogicalTypeParser.parse(column, AvroConversionsTest.class.getClassLoader());
-        RowType row = RowType.of(new LogicalType[] {type}, new String[] {"it"});
+        RowType row = RowType.of(
+                new LogicalType[] {type},
+                new String[] {asObject ? "it" : "IT"}); // the case of a name makes no difference
         AvroField field = new RowField(AvroResolution.record(writer, null, DecoderRequest.all(row)), 1);
         RowType outer = RowType.of(row);
         BatchBuilder builder = new BatchBuilder(outer);

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import io.millrace.connect.format.DecodeException;
 import io.millrace.connect.format.DecoderRequest;
+import io.millrace.connect.format.FieldSpelling;
 import io.millrace.data.NotNativeException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -64,13 +65,13 @@ final class MessageReaders {
         for (int i = 0; i < type.getFieldCount(); i++) {
             String name = type.getFieldNames().get(i);
             if (request.columns().get(i) >= 0 && request.needed().get(i)) {
-                FieldDescriptor field = field(message, name);
+                FieldDescriptor field = field(message, name, type.getFieldNames());
                 if (field == null) {
                     fields.add(
                             missing(name, type.getTypeAt(i), request.columns().get(i)));
                     continue;
                 }
-                read.add(name);
+                read.add(field.getName());
                 OneofDescriptor oneOf = field.getRealContainingOneof();
                 int group = oneOf == null ? -1 : oneOfs.computeIfAbsent(oneOf, key -> oneOfs.size());
                 fields.add(field(
@@ -89,8 +90,17 @@ final class MessageReaders {
         return new MessageReader(fields);
     }
 
-    private @Nullable FieldDescriptor field(Descriptor message, String name) {
-        FieldDescriptor field = message.findFieldByName(name);
+    private @Nullable FieldDescriptor field(Descriptor message, String name, List<String> columns) {
+        FieldDescriptor field;
+        try {
+            String spelled = FieldSpelling.fieldOf(
+                    name,
+                    columns,
+                    message.getFields().stream().map(FieldDescriptor::getName).toList());
+            field = spelled == null ? null : message.findFieldByName(spelled);
+        } catch (DecodeException e) {
+            throw new ColumnFit.Misfit(String.valueOf(e.getMessage()));
+        }
         if (isChecked && (field == null || field.getType() == FieldDescriptor.Type.GROUP)) {
             throw new NotNativeException("field '" + name + "' of message " + message.getFullName());
         }

@@ -142,13 +142,17 @@ final class CsvDecoder implements Decoder {
         }
     }
 
-    /** An empty text is null where it can be no value. */
+    /** As in PostgreSQL, a text between quotes is a text, and without a literal an empty field is null. */
     private boolean isNull(int field, CsvField decoder) {
         int from = fields.from(field);
         int to = fields.to(field);
         if (from == to && (options.emptyStringAsNull() || !decoder.mayBeEmpty())) {
             return true;
         }
-        return nullLiteral != null && Arrays.equals(fields.text(), from, to, nullLiteral, 0, nullLiteral.length);
+        if (nullLiteral == null) {
+            return from == to && !fields.isQuoted(field) && options.quote() != CsvOptions.NONE;
+        }
+        return !(fields.isQuoted(field) && decoder.mayBeEmpty())
+                && Arrays.equals(fields.text(), from, to, nullLiteral, 0, nullLiteral.length);
     }
 }

@@ -9,22 +9,26 @@ import io.millrace.data.Batch;
 import io.millrace.data.ByteSearch;
 import io.millrace.data.BytesColumn;
 import io.millrace.data.Column;
+import io.millrace.data.ErrorCode;
 import io.millrace.data.IntColumn;
 import io.millrace.data.LongColumn;
+import io.millrace.data.MillraceException;
 import io.millrace.data.Values;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a row as a record without line break, with the bytes that Flink's {@code csv} format writes. */
+/** Encodes a row as a record without line break, with the bytes that Flink's {@code csv} format writes, but a text that would be read as NULL is quoted. */
 final class CsvEncoder implements Encoder {
     /** Longer text is put between quotes unseen, as Jackson does. */
     private static final int LONGEST_SEEN_THROUGH = 3 * Long.BYTES;
@@ -44,6 +48,9 @@ final class CsvEncoder implements Encoder {
     /** Whether timestamps are put between quotes, for their space, and have nothing in them that is written twice. */
     private final boolean quotesTimestamps;
 
+    private final byte[] nullText;
+    private final boolean isOneText;
+
     CsvEncoder(EncoderRequest request, CsvOptions options) {
         this.options = options;
         this.types = request.type().getChildren().toArray(LogicalType[]::new);
@@ -53,6 +60,8 @@ final class CsvEncoder implements Encoder {
         this.columns = request.columns().stream().mapToInt(Integer::intValue).toArray();
         int largest = Math.max(Math.max(options.delimiter(), options.quote()), Math.max('\r', '\n'));
         this.firstSafe = largest + 1;
+        this.nullText = Objects.requireNonNullElse(options.nullLiteral(), "").getBytes(StandardCharsets.UTF_8);
+        this.isOneText = types.length == 1 && types[0].isAnyOf(LogicalTypeRoot.VARCHAR, LogicalTypeRoot.CHAR);
         this.quotesTimestamps = options.quote() >= 0
                 && ' ' < firstSafe
                 && TIMESTAMP_CHARACTERS.indexOf(options.quote()) < 0
@@ -69,12 +78,19 @@ final class CsvEncoder implements Encoder {
             Column column = batch.column(columns[i]);
             if (!column.isNull(row)) {
                 write(column, row, types[i], into);
-            } else if (options.nullLiteral() != null) {
-                into.put(options.nullLiteral().getBytes(StandardCharsets.UTF_8));
+            } else {
+                into.put(nullText);
             }
         }
         if (into.size() == start && options.quote() >= 0) {
             // An empty line would be no record at all.
+            if (isOneText && batch.column(columns[0]).isNull(row) && !options.emptyStringAsNull()) {
+                throw new MillraceException(
+                        ErrorCode.DATA,
+                        "NULL as the only field of a record would be read as an empty text",
+                        "Set 'csv.null-literal'.",
+                        null);
+            }
             into.put((byte) options.quote());
             into.put((byte) options.quote());
         }
@@ -165,6 +181,9 @@ final class CsvEncoder implements Encoder {
     }
 
     private boolean needsQuotes(byte[] text, int start, int end) {
+        if (Arrays.equals(text, start, end, nullText, 0, nullText.length)) {
+            return true;
+        }
         if (Utf8.afterMark(text, start, end) > start) {
             return true; // at the beginning of a record it would be no part of the text
         }

@@ -40,6 +40,7 @@ final class CsvField {
     private final TemporalText temporal = new TemporalText();
     private final WrongValue wrong;
     private final CutDigits cutDigits;
+    private final boolean isExact;
 
     CsvField(LogicalType type, CsvOptions options) {
         this.type = type;
@@ -47,6 +48,7 @@ final class CsvField {
         this.dates = options.dates();
         this.wrong = WrongValue.ofCsv(type);
         this.cutDigits = new CutDigits(type);
+        this.isExact = options.isInferred();
         this.root = type.getTypeRoot();
         switch (root) {
             case ARRAY, ROW, MAP, MULTISET, RAW, STRUCTURED_TYPE, DISTINCT_TYPE, VARIANT ->
@@ -139,6 +141,7 @@ final class CsvField {
     private void appendDecimal(byte[] in, int from, int to, ColumnBuilder column) {
         DecimalType decimal = (DecimalType) type;
         if (column instanceof LongColumnBuilder longs
+                && !(isExact && NumberText.hasDigitsBeyond(in, from, to, decimal.getScale()))
                 && decimal.getPrecision() <= PhysicalType.MAX_LONG_DECIMAL_PRECISION) {
             long unscaled = NumberText.unscaledDecimal(in, from, to, decimal.getPrecision(), decimal.getScale());
             if (unscaled == NumberText.OVERFLOW) {
@@ -149,6 +152,9 @@ final class CsvField {
             }
         }
         BigDecimal value = new BigDecimal(trimmed(in, from, to));
+        if (isExact && value.stripTrailingZeros().scale() > decimal.getScale()) {
+            throw new ArithmeticException("too many digits");
+        }
         column.appendInternal(NumberText.decimal(value, decimal.getPrecision(), decimal.getScale()));
     }
 
@@ -188,7 +194,9 @@ final class CsvField {
             return;
         }
         temporal.readTimestamp(in, first, last, root == LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE);
-        if (column instanceof LongColumnBuilder longs) {
+        if (isExact && temporal.exceeds(LogicalTypeChecks.getPrecision(type))) {
+            throw new ArithmeticException("too many digits");
+        } else if (column instanceof LongColumnBuilder longs) {
             longs.append(cutDigits.millisOf(temporal));
         } else {
             column.appendInternal(temporal.timestamp());

@@ -165,7 +165,7 @@ final class CsvFileFormat implements FileFormat {
         List<String> head = new ArrayList<>();
         for (List<String> record : sample.records().subList(0, header)) {
             head.add(
-                    record == null || !(Sample.isBlank(record) || record.equals(SEPARATOR))
+                    !options.isInferred() && (record == null || !(Sample.isBlank(record) || record.equals(SEPARATOR)))
                             ? "a line above the header"
                             : "");
         }

@@ -2,6 +2,7 @@ package io.millrace.connect.format.csv;
 
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.DateOrder;
+import io.millrace.plan.InferredTable;
 import org.apache.commons.text.StringEscapeUtils;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param quote {@link #NONE} if there is none
  * @param escape {@link #NONE} if there is none
  * @param nullLiteral text that stands for null, if any
+ * @param isInferred a decimal or a timestamp with more digits than its type keeps is an error
  */
 record CsvOptions(
         byte delimiter,
@@ -30,7 +32,8 @@ record CsvOptions(
         boolean failOnMissingColumns,
         boolean emptyStringAsNull,
         NumberMarks numbers,
-        DateOrder dates) {
+        DateOrder dates,
+        boolean isInferred) {
 
     /** Below zero, and no byte. */
     static final int NONE = Integer.MIN_VALUE;
@@ -76,7 +79,8 @@ record CsvOptions(
                 options.get(CsvFormatOptions.FAIL_ON_MISSING_COLUMNS),
                 options.get(CsvFormatOptions.EMPTY_STRING_AS_NULL),
                 numbers(options),
-                options.get(DATE_ORDER));
+                options.get(DATE_ORDER),
+                InferredTable.is(options.table().options()));
     }
 
     private static NumberMarks numbers(TableOptions options) {
@@ -150,6 +154,7 @@ record CsvOptions(
                 failOnMissingColumns,
                 emptyStringAsNull,
                 numbers,
-                dates);
+                dates,
+                isInferred);
     }
 }

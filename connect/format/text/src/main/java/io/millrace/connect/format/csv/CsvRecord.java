@@ -16,6 +16,7 @@ final class CsvRecord {
     private byte[] text = new byte[256];
 
     private int[] ends = new int[16];
+    private boolean[] areQuoted = new boolean[16];
     private int count;
     private int size;
 
@@ -38,6 +39,10 @@ final class CsvRecord {
 
     int to(int field) {
         return ends[field];
+    }
+
+    boolean isQuoted(int field) {
+        return areQuoted[field];
     }
 
     /** Whether there is nothing but spaces in all fields. */
@@ -84,7 +89,8 @@ final class CsvRecord {
         while (options.trimSpaces() && first < limit && isSpace(in[first])) {
             first++;
         }
-        if (first < limit && in[first] == options.quote()) {
+        boolean isQuoted = first < limit && in[first] == options.quote();
+        if (isQuoted) {
             position = first + 1;
             quoted();
         } else {
@@ -95,7 +101,9 @@ final class CsvRecord {
         }
         if (count == ends.length) {
             ends = Arrays.copyOf(ends, count * 2);
+            areQuoted = Arrays.copyOf(areQuoted, count * 2);
         }
+        areQuoted[count] = isQuoted;
         ends[count++] = size;
     }
 

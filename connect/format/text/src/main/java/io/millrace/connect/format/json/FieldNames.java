@@ -1,9 +1,11 @@
 package io.millrace.connect.format.json;
 
 import io.millrace.connect.format.DecodeException;
+import io.millrace.connect.format.FieldSpelling;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,27 +25,34 @@ final class FieldNames {
 
     private static final ValuePrefix NO_PREFIX = new ValuePrefix();
 
+    /** @param isUnique whether no other name differs from it only in case */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Name(byte[] utf8, int index) {}
+    private record Name(byte[] utf8, int index, boolean isUnique) {}
 
     private final @Nullable Name[] table;
     private ValuePrefix[] order = {};
 
-    /** @param names a null is a field that is not to be found */
-    FieldNames(List<@Nullable String> names) {
+    FieldNames(List<String> names) {
+        this(names, IntStream.range(0, names.size()).toArray());
+    }
+
+    /** @param indexes by name; {@link #UNKNOWN} for a field that is not to be found */
+    FieldNames(List<String> names, int[] indexes) {
         int capacity = Integer.highestOneBit(Math.max(4, names.size() * 4));
         table = new @Nullable Name[capacity];
         for (int i = 0; i < names.size(); i++) {
-            String name = names.get(i);
-            if (name != null) {
-                byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-                int slot = hash(bytes, 0, bytes.length) & (capacity - 1);
-                while (table[slot] != null) {
-                    slot = (slot + 1) & (capacity - 1);
-                }
-                table[slot] = new Name(bytes, i);
+            byte[] bytes = names.get(i).getBytes(StandardCharsets.UTF_8);
+            int slot = hash(bytes, 0, bytes.length) & (capacity - 1);
+            while (table[slot] != null) {
+                slot = (slot + 1) & (capacity - 1);
             }
+            table[slot] = new Name(bytes, indexes[i], FieldSpelling.isUnique(names.get(i), names));
         }
+    }
+
+    /** Between the index of a field and the negative number that stands for its name {@linkplain FieldSpelling in another case}, both ways. */
+    static int inOtherCase(int index) {
+        return NONE - 1 - index;
     }
 
     /** What preceded the value at this place in an earlier object. */
@@ -55,7 +64,7 @@ final class FieldNames {
      * Steps to the next value of an object that the cursor has {@linkplain JsonCursor#descend descended} into.
      *
      * @param ordinal how many of its values have been read; with 0, the cursor is at the opening brace
-     * @return the index of the field, {@link #UNKNOWN}, or {@link #NONE} if the object has ended and has been left
+     * @return the index of the field, that {@link #inOtherCase}, {@link #UNKNOWN}, or {@link #NONE} if the object has ended and has been left
      */
     int next(JsonCursor cursor, int ordinal) throws DecodeException {
         ValuePrefix prefix = expected(ordinal);
@@ -101,18 +110,29 @@ final class FieldNames {
 
     private int find(byte[] in, int from, int to) {
         int slot = hash(in, from, to) & (table.length - 1);
-        Name found = table[slot];
-        while (found != null && !Arrays.equals(in, from, to, found.utf8, 0, found.utf8.length)) {
+        for (Name found = table[slot]; found != null; found = table[slot]) {
+            if (Arrays.equals(in, from, to, found.utf8, 0, found.utf8.length)) {
+                return found.index;
+            } else if (found.isUnique && isAlike(in, from, to, found.utf8)) {
+                return found.index == UNKNOWN ? UNKNOWN : inOtherCase(found.index);
+            }
             slot = (slot + 1) & (table.length - 1);
-            found = table[slot];
         }
-        return found == null ? UNKNOWN : found.index;
+        return UNKNOWN;
+    }
+
+    private static boolean isAlike(byte[] in, int from, int to, byte[] name) {
+        boolean isAlike = to - from == name.length;
+        for (int i = 0; isAlike && i < name.length; i++) {
+            isAlike = FieldSpelling.folded(in[from + i]) == FieldSpelling.folded(name[i]);
+        }
+        return isAlike;
     }
 
     private static int hash(byte[] in, int from, int to) {
         int hash = 1;
         for (int i = from; i < to; i++) {
-            hash = 31 * hash + in[i];
+            hash = 31 * hash + FieldSpelling.folded(in[i]);
         }
         return hash ^ (hash >>> 15);
     }

@@ -12,13 +12,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes an event that is a JSON object, or an array of them (each a row), straight into columns. Gives the rows that
- * Flink's {@code json} format gives, with three differences, all for the sake of events that are not what they seem:
+ * Flink's {@code json} format gives, with these differences: a name in {@linkplain io.millrace.connect.format.FieldSpelling another case} finds its column;
+ *
  * text behind the object, bytes that are not UTF-8, and half of a surrogate pair in UTF-8 are errors here; a name that
  * comes twice always has its last value; and an event that is partly wrong gives no row at all unless
  * {@code ignore-parse-errors} asks for that.
@@ -55,7 +57,11 @@ final class JsonDecoder implements Decoder {
         nullColumns = left.stream().mapToInt(request.columns()::get).toArray();
         JsonField[] fields = read.stream().map(i -> field(request, i, options)).toArray(JsonField[]::new);
         fieldNames = read.stream().map(request.type().getFieldNames()::get).toArray(String[]::new);
-        object = new ObjectDecoder(fields, List.of(fieldNames), new FieldNames(List.of(fieldNames)));
+        int[] indexes = IntStream.range(0, request.type().getFieldCount())
+                .map(read::indexOf)
+                .toArray();
+        object = new ObjectDecoder(
+                fields, List.of(fieldNames), new FieldNames(request.type().getFieldNames(), indexes));
         builders = new ColumnBuilder[columns.length];
         ignoreErrors = options.ignoreParseErrors();
         failOnMissing = options.failOnMissingField();

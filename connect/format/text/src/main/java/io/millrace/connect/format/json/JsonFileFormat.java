@@ -7,6 +7,7 @@ import io.millrace.connect.format.LineFraming;
 import io.millrace.data.ByteSearch;
 import java.nio.charset.Charset;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
@@ -30,7 +31,8 @@ final class JsonFileFormat implements FileFormat {
     /** A name with other characters may be written with escapes. */
     @Override
     public boolean mayHaveColumn(String part, String name) {
-        return !name.matches("[\\w .-]+") || part.contains('"' + name + '"');
+        return !name.matches("[\\w .-]+")
+                || part.toLowerCase(Locale.ROOT).contains('"' + name.toLowerCase(Locale.ROOT) + '"');
     }
 
     /** How the events of a file are told apart that begins with these bytes. */

@@ -1,8 +1,10 @@
 package io.millrace.connect.format.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import io.millrace.base.Json;
 import io.millrace.connect.format.FileFormat;
 import io.millrace.connect.format.FileSample;
@@ -18,7 +20,10 @@ import java.util.Map;
 /** Finds out the columns of JSON files: the fields of all objects at their beginning, in the order in which they come. */
 final class JsonInference {
     private static final int RECORDS = 20_000;
-    private static final ObjectMapper JSON = Json.mapper();
+    private static final ObjectReader JSON = Json.mapper()
+            .reader()
+            .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
 
     private JsonInference() {}
 

@@ -1,6 +1,7 @@
 package io.millrace.connect.format.json;
 
 import io.millrace.connect.TableOptions;
+import io.millrace.plan.InferredTable;
 import io.millrace.plan.postgres.ClientTypes;
 import java.util.Locale;
 import org.apache.flink.configuration.ConfigOption;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param omitNulls fields that are null are not written
  * @param dropsOffsets a TIMESTAMP may have an offset, and is then the local time before it
  * @param isExact a decimal or a time with more digits than its type keeps is an error
+ * @param isInferred the same holds for a timestamp
  * @param nestsJson see {@link NestedJson}
  * @param epochUnit of timestamps that are numbers; null if they are errors
  */
@@ -34,6 +36,7 @@ record JsonOptions(
         boolean omitNulls,
         boolean dropsOffsets,
         boolean isExact,
+        boolean isInferred,
         boolean nestsJson,
         @Nullable EpochUnit epochUnit) {
     /** Not an option of Flink: feeds set it for their topics, where a column can be declared with a time zone or without. */
@@ -64,12 +67,14 @@ record JsonOptions(
                 false,
                 false,
                 false,
+                false,
                 null);
     }
 
     static JsonOptions read(TableOptions options) {
         // Which of Flink's two decoders to use: they promise the same rows, and this one has them by itself.
         options.get(JsonFormatOptions.DECODE_JSON_PARSER_ENABLED);
+        boolean isInferred = InferredTable.is(options.table().options());
         JsonOptions read = new JsonOptions(
                 options.get(JsonFormatOptions.FAIL_ON_MISSING_FIELD),
                 options.get(JsonFormatOptions.IGNORE_PARSE_ERRORS),
@@ -79,7 +84,8 @@ record JsonOptions(
                 options.get(JsonFormatOptions.ENCODE_DECIMAL_AS_PLAIN_NUMBER),
                 options.get(JsonFormatOptions.ENCODE_IGNORE_NULL_FIELDS),
                 isSet(options, DROP_OFFSETS),
-                isSet(options, EXACT),
+                isSet(options, EXACT) || isInferred,
+                isInferred,
                 ClientTypes.of(options.table().options()) == ClientTypes.POSTGRES,
                 options.find(EpochUnit.OPTION).orElse(null));
         if (read.failOnMissingField && read.ignoreParseErrors) {

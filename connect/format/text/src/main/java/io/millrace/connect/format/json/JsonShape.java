@@ -2,6 +2,7 @@ package io.millrace.connect.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.connect.format.DateOrder;
+import io.millrace.connect.format.NumberDigits;
 import io.millrace.connect.format.TextColumn;
 import io.millrace.connect.format.TextKinds;
 import java.util.ArrayList;
@@ -24,9 +25,6 @@ final class JsonShape {
     /** Objects with so many different names are maps, whose names are values. */
     private static final int MOST_FIELDS = 200;
 
-    /** A DOUBLE holds all integers of so many bits. */
-    private static final int EXACT_BITS = 53;
-
     private final TextKinds reader;
     private final TextColumn texts;
     private final Map<String, JsonShape> fields = new LinkedHashMap<>();
@@ -37,11 +35,10 @@ final class JsonShape {
     private boolean hasTexts;
     private boolean hasObjects;
 
-    /** Whether there is a number that neither a BIGINT nor a DOUBLE holds to its last digit. */
+    /** Whether there is an integer that no BIGINT holds. */
     private boolean hasLongNumbers;
 
-    /** Whether there is an integer that a DOUBLE may round. */
-    private boolean hasLargeWholes;
+    private final NumberDigits digits = new NumberDigits();
 
     JsonShape(TextKinds reader) {
         this.reader = reader;
@@ -71,7 +68,7 @@ final class JsonShape {
                 hasWholes |= value.isIntegralNumber();
                 hasFractions |= !value.isIntegralNumber();
                 hasLongNumbers |= value.isBigInteger();
-                hasLargeWholes |= value.isLong() && value.bigIntegerValue().bitLength() > EXACT_BITS;
+                digits.add(value.decimalValue());
             }
             case STRING -> {
                 hasTexts = true;
@@ -89,7 +86,7 @@ final class JsonShape {
                 + (hasTexts ? 1 : 0)
                 + (hasObjects ? 1 : 0)
                 + (elements == null ? 0 : 1);
-        if (kinds != 1 || hasLongNumbers || (hasLargeWholes && hasFractions)) {
+        if (kinds != 1 || (hasLongNumbers && digits.type() instanceof DoubleType)) {
             return VarCharType.STRING_TYPE;
         } else if (hasTruths) {
             return new BooleanType();
@@ -100,7 +97,7 @@ final class JsonShape {
         } else if (hasObjects) {
             return ofObjects();
         }
-        return hasFractions ? new DoubleType() : new BigIntType();
+        return hasFractions || hasLongNumbers ? digits.type() : new BigIntType();
     }
 
     /** Dates and times are written as texts; a number that is one is meant to be. */

@@ -1,9 +1,13 @@
 package io.millrace.connect.format.json;
 
 import io.millrace.connect.format.DecodeException;
+import io.millrace.connect.format.FieldSpelling;
 import io.millrace.data.ByteSearch;
 import io.millrace.data.ColumnBuilder;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Decodes the fields of an object into columns. Expected names and {@link PlainValues} are read without the cursor. */
 final class ObjectDecoder {
@@ -11,10 +15,20 @@ final class ObjectDecoder {
     private final List<String> fieldNames;
     private final FieldNames names;
 
+    /** Counts the objects. */
+    private long object;
+
+    /** By field: the last object in which a name in another case has given it its value. */
+    private final long[] respelledIn;
+
+    /** By field of this object: why its names in another case give it no value. That is an error unless its exact name comes too. */
+    private final SortedMap<Integer, DecodeException> doubts = new TreeMap<>();
+
     ObjectDecoder(JsonField[] fields, List<String> fieldNames, FieldNames names) {
         this.fields = fields;
         this.fieldNames = fieldNames;
         this.names = names;
+        this.respelledIn = new long[fields.length];
     }
 
     /**
@@ -27,6 +41,10 @@ final class ObjectDecoder {
         int limit = cursor.limit;
         int i = cursor.position;
         cursor.descend();
+        object++;
+        if (!doubts.isEmpty()) {
+            doubts.clear();
+        }
         for (int ordinal = 0; i == limit || in[i] != '}'; ordinal++) {
             ValuePrefix prefix = names.expected(ordinal);
             int field;
@@ -37,19 +55,22 @@ final class ObjectDecoder {
                 cursor.position = i;
                 field = names.parseNext(cursor, ordinal);
                 if (field == FieldNames.NONE) {
+                    checkDoubts(columns, row);
                     return;
                 }
                 i = cursor.position;
             }
             long word = ByteSearch.wordOrRest(in, i);
-            if (field == FieldNames.UNKNOWN) {
-                int end = PlainValues.end(word, in, i, limit);
-                i = end == PlainValues.NOT_PLAIN ? skipAny(cursor, i) : end;
+            if (field < 0) {
+                i = field == FieldNames.UNKNOWN
+                        ? skip(cursor, word, i)
+                        : appendRespelled(cursor, word, i, FieldNames.inOtherCase(field), columns, row);
                 continue;
             }
             ColumnBuilder column = columns[field];
             if (column.size() != row) {
                 resize(column, row);
+                respelledIn[field] = 0;
             }
             if (PlainValues.isNull(word, i, limit)) {
                 column.appendNull();
@@ -61,6 +82,52 @@ final class ObjectDecoder {
         }
         cursor.position = i;
         cursor.leave();
+        checkDoubts(columns, row);
+    }
+
+    private int appendRespelled(JsonCursor cursor, long word, int from, int field, ColumnBuilder[] columns, int row)
+            throws DecodeException {
+        ColumnBuilder column = columns[field];
+        if (column.size() > row || (!doubts.isEmpty() && doubts.containsKey(field))) {
+            if (respelledIn[field] == object) {
+                doubt(field, FieldSpelling.ambiguous(fieldNames.get(field)), column, row);
+            }
+            return skip(cursor, word, from);
+        } else if (column.size() < row) {
+            resize(column, row);
+        }
+        respelledIn[field] = object;
+        int depth = cursor.depth;
+        try {
+            int end = appendPlain(fields[field], word, cursor.bytes, from, cursor.limit, column);
+            return end == PlainValues.NOT_PLAIN ? appendAny(cursor, from, field, column) : end;
+        } catch (DecodeException e) {
+            doubt(field, e, column, row);
+            cursor.depth = depth;
+            return skipAny(cursor, from);
+        }
+    }
+
+    private void doubt(int field, DecodeException reason, ColumnBuilder column, int row) {
+        doubts.put(field, reason);
+        respelledIn[field] = 0;
+        column.truncate(row);
+    }
+
+    private void checkDoubts(ColumnBuilder[] columns, int row) throws DecodeException {
+        if (doubts.isEmpty()) {
+            return;
+        }
+        for (Map.Entry<Integer, DecodeException> doubt : doubts.entrySet()) {
+            if (columns[doubt.getKey()].size() <= row) {
+                throw doubt.getValue();
+            }
+        }
+    }
+
+    private static int skip(JsonCursor cursor, long word, int from) throws DecodeException {
+        int end = PlainValues.end(word, cursor.bytes, from, cursor.limit);
+        return end == PlainValues.NOT_PLAIN ? skipAny(cursor, from) : end;
     }
 
     /** The tests let the compiler inline the two most common kinds, which it cannot do at a call with many receivers. */

@@ -1,10 +1,10 @@
 package io.millrace.connect.format.json;
 
 import io.millrace.connect.format.DecodeException;
+import io.millrace.connect.format.FieldSpelling;
 import io.millrace.connect.format.WrongValue;
 import io.millrace.data.ColumnBuilder;
 import io.millrace.data.RowColumnBuilder;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.apache.flink.table.data.GenericRowData;
@@ -41,14 +41,14 @@ final class RowField extends JsonField {
     /** @param read positions of the fields that anybody reads, the others stay null; null for all */
     static RowField of(RowType type, @Nullable BitSet read, JsonOptions options) {
         JsonField[] fields = new JsonField[type.getFieldCount()];
-        List<@Nullable String> names = new ArrayList<>();
+        int[] indexes = new int[fields.length];
         BitSet needed = new BitSet();
         for (int i = 0; i < fields.length; i++) {
             fields[i] = of(type.getTypeAt(i), options);
             needed.set(i, read == null || read.get(i));
-            names.add(needed.get(i) ? type.getFieldNames().get(i) : null);
+            indexes[i] = needed.get(i) ? i : FieldNames.UNKNOWN;
         }
-        return new RowField(type, fields, new FieldNames(names), needed, options);
+        return new RowField(type, fields, new FieldNames(type.getFieldNames(), indexes), needed, options);
     }
 
     @Override
@@ -84,28 +84,47 @@ final class RowField extends JsonField {
             throw otherKind(wrong, cursor);
         }
         GenericRowData row = new GenericRowData(fields.length);
-        boolean[] found = failOnMissing ? new boolean[fields.length] : new boolean[0];
+        boolean[] found = new boolean[fields.length];
+        // By field: where the value of a name in another case begins; -1 if there are several.
+        int[] respelled = null;
         cursor.descend();
+        int depth = cursor.depth;
         int ordinal = 0;
         for (int field = names.next(cursor, ordinal); field != FieldNames.NONE; field = names.next(cursor, ++ordinal)) {
-            if (field == FieldNames.UNKNOWN) {
-                cursor.skipValue();
-                continue;
-            }
-            try {
-                row.setField(field, fields[field].read(cursor));
-            } catch (DecodeException e) {
-                throw e.within(fieldNames.get(field));
-            }
-            if (failOnMissing) {
+            if (field >= 0) {
+                read(cursor, field, row);
                 found[field] = true;
+                continue;
+            } else if (field != FieldNames.UNKNOWN) {
+                respelled = respelled == null ? new int[fields.length] : respelled;
+                int index = FieldNames.inOtherCase(field);
+                respelled[index] = respelled[index] == 0 ? cursor.position : -1;
             }
+            cursor.skipValue();
         }
+        int end = cursor.position;
         for (int i = 0; i < found.length; i++) {
-            if (!found[i]) {
+            int start = respelled == null || found[i] ? 0 : respelled[i];
+            if (start < 0) {
+                throw FieldSpelling.ambiguous(fieldNames.get(i));
+            } else if (start > 0) {
+                cursor.position = start;
+                cursor.depth = depth;
+                read(cursor, i, row);
+            } else if (failOnMissing && !found[i]) {
                 throw missing(i);
             }
         }
+        cursor.position = end;
+        cursor.depth = depth - 1;
         return row;
+    }
+
+    private void read(JsonCursor cursor, int field, GenericRowData row) throws DecodeException {
+        try {
+            row.setField(field, fields[field].read(cursor));
+        } catch (DecodeException e) {
+            throw e.within(fieldNames.get(field));
+        }
     }
 }

@@ -11,7 +11,10 @@ import io.millrace.data.LongColumnBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.apache.flink.table.types.logical.TimestampType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.jspecify.annotations.Nullable;
 
 /** DATE, TIME, TIMESTAMP and TIMESTAMP_LTZ (with an offset behind), from text in either standard. */
@@ -24,6 +27,10 @@ final class TemporalField extends JsonField {
     private final LogicalTypeRoot root;
     private final boolean dropsOffset;
     private final boolean isExact;
+
+    /** A timestamp with more fractional digits is an error. */
+    private final int maxDigits;
+
     private final @Nullable EpochUnit epochUnit;
     private final WrongValue wrong;
     private final CutDigits cutDigits;
@@ -34,6 +41,9 @@ final class TemporalField extends JsonField {
         root = type.getTypeRoot();
         epochUnit = options.epochUnit();
         isExact = options.isExact();
+        maxDigits = options.isInferred() && type.is(LogicalTypeFamily.TIMESTAMP)
+                ? LogicalTypeChecks.getPrecision(type)
+                : TimestampType.MAX_PRECISION;
         dropsOffset = options.dropsOffsets() && root == LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE;
         wrong = WrongValue.ofJson(type);
         cutDigits = new CutDigits(type);
@@ -106,6 +116,9 @@ final class TemporalField extends JsonField {
                     }
                     int end = dropsOffset ? startOfOffset(in, from, to) : to;
                     text.readTimestamp(in, from, end, root == LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE);
+                    if (text.exceeds(maxDigits)) {
+                        throw wrong.of(cursor.text());
+                    }
                     return 0;
                 }
             }

@@ -164,6 +164,27 @@ class CsvFormatTest {
     }
 
     @Test
+    void nullAndTheTextThatLooksLikeItStayApart() throws Exception {
+        RowType type = RowType.of(VarCharType.STRING_TYPE, VarCharType.STRING_TYPE);
+        for (String literal : List.of("", "nil")) {
+            Map<String, String> options = literal.isEmpty() ? Map.of() : Map.of("csv.null-literal", literal);
+            String line = literal + ",\"" + literal + "\"";
+            BatchBuilder builder = new BatchBuilder(type);
+            add(decoder(type, options), line, builder);
+            Batch batch = builder.build();
+            ByteSink sink = new ByteSink();
+            new CsvFormat()
+                    .encoders(options(type, options), EncoderRequest.all(type))
+                    .get()
+                    .encode(batch, 0, sink);
+
+            assertThat(batch.column(0).isNull(0)).isTrue();
+            assertThat(batch.column(1).isNull(0)).isFalse();
+            assertThat(new String(sink.toByteArray(), StandardCharsets.UTF_8)).isEqualTo(line);
+        }
+    }
+
+    @Test
     void encodesTextAsFlinkDoesWithOtherCharacters() throws Exception {
         RowType type = RowType.of(VarCharType.STRING_TYPE);
         CsvRowDataSerializationSchema flink = new CsvRowDataSerializationSchema.Builder(type)
@@ -342,7 +363,11 @@ class CsvFormatTest {
             case VARBINARY -> TEXTS[27];
             default -> TEXTS[random.nextInt(TEXTS.length)];
         };
-        boolean quote = random.nextInt(5) == 0 || text.contains(",") || text.contains("\"") || text.contains("\n");
+        // Flink takes the literal for NULL between quotes too.
+        boolean quote = (random.nextInt(5) == 0 && !text.equals("nil"))
+                || text.contains(",")
+                || text.contains("\"")
+                || text.contains("\n");
         return quote ? "\"" + text.replace("\"", "\"\"") + "\"" : text;
     }
 

@@ -30,7 +30,10 @@ import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.TimestampType;
 import org.apache.flink.table.types.logical.VarCharType;
 import org.apache.flink.table.types.logical.VariantType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JsonDecoderTest {
     private static final RowType TYPE = RowType.of(
@@ -41,6 +44,37 @@ class JsonDecoderTest {
     void decodesAnObject() throws Exception {
         assertThat(decode("{\"id\": 7, \"name\":\"Ada\", \"price\":1.25}"))
                 .containsExactly("+I[L'7', B'Ada', D'1.25']");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            {"customerId": 7, "a": 1, "A": 2}                   | {"customerid": 7, "a": 1, "A": 2}
+            {"customerId": 8, "customerid": 7, "CUSTOMERID": 9} | {"customerid": 7}
+            {"customerId": {"x": []}, "customerid": 7}          | {"customerid": 7}
+            {"customerId": 8, "CUSTOMERID": 9, "customerid": 7} | {"customerid": 7}
+            {"customerId": null, "AB": 1}                       | {}
+            {"customerId": 8, "CUSTOMERID": 9}                  | several fields could be
+            {"customerId": "n/a"}                               | is not a valid INT
+            """)
+    void aNameInAnotherCaseFindsItsColumnUnlessThatIsAmbiguous(String event, String same) throws Exception {
+        RowType row = (RowType) LogicalTypeParser.parse(
+                "ROW<customerid INT, a INT, A INT, ab INT, Ab INT>", getClass().getClassLoader());
+        Map<String, RowType> places =
+                Map.of("%s", row, "{\"F0\": %s}", RowType.of(row), "{\"f0\": [%s]}", RowType.of(new ArrayType(row)));
+        for (Map.Entry<String, RowType> place : places.entrySet()) {
+            Decoder decoder = decoder(Map.of(), DecoderRequest.all(place.getValue()));
+            BatchBuilder builder = new BatchBuilder(place.getValue());
+            if (!same.startsWith("{")) {
+                assertThatThrownBy(() -> add(decoder, place.getKey().formatted(event), builder))
+                        .hasMessageContaining(same);
+                continue;
+            }
+            for (String each : List.of(same, event, event)) {
+                add(decoder, place.getKey().formatted(each), builder);
+            }
+            List<String> rows = RowText.of(builder.build(), place.getValue());
+            assertThat(rows).hasSize(3).containsOnly(rows.get(0));
+        }
     }
 
     @Test
