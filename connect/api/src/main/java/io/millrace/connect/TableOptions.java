@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -49,7 +49,7 @@ public final class TableOptions {
     private final Configuration values;
 
     /** Every full key that has a meaning, asked for so far; shared with the views {@link #under} prefixes. */
-    private final SortedSet<String> known;
+    private final Set<String> known;
 
     public TableOptions(TableDefinition table) {
         this(table, "", new TreeSet<>());
@@ -60,7 +60,7 @@ public final class TableOptions {
                 .forEach(known::add);
     }
 
-    private TableOptions(TableDefinition table, String prefix, SortedSet<String> known) {
+    private TableOptions(TableDefinition table, String prefix, Set<String> known) {
         this.table = table;
         this.prefix = prefix;
         this.known = known;
