@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.security.Key;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
@@ -18,9 +19,11 @@ import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.MalformedClaimException;
 import org.jose4j.jwt.consumer.ErrorCodes;
 import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwt.consumer.IssValidator;
 import org.jose4j.jwt.consumer.JwtConsumer;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.jwt.consumer.JwtContext;
+import org.jose4j.jwt.consumer.NumericDateValidator;
 import org.jose4j.keys.HmacKey;
 import org.jose4j.keys.resolvers.VerificationKeyResolver;
 import org.jspecify.annotations.Nullable;
@@ -68,13 +71,21 @@ public final class TokenVerifier {
     }
 
     private static JwtConsumer consumer(VerificationKeyResolver keys, List<String> issuers, String... algorithms) {
+        NumericDateValidator times = new NumericDateValidator();
+        times.setRequireExp(true);
+        times.setAllowedClockSkewSeconds(CLOCK_SKEW_SECONDS);
         JwtConsumerBuilder builder = new JwtConsumerBuilder()
                 .setVerificationKeyResolver(keys)
                 .setJwsAlgorithmConstraints(AlgorithmConstraints.ConstraintType.PERMIT, algorithms)
-                .setRequireExpirationTime()
-                .setAllowedClockSkewInSeconds(CLOCK_SKEW_SECONDS)
-                .setSkipDefaultAudienceValidation();
-        return (issuers.isEmpty() ? builder : builder.setExpectedIssuers(true, issuers.toArray(String[]::new))).build();
+                // The library's other checks would refuse a sub or a jti that is a number, as many issuers write them.
+                .setSkipAllDefaultValidators()
+                .registerValidator(times);
+        if (!issuers.isEmpty()) {
+            builder.registerValidator(new IssValidator(true, issuers.toArray(String[]::new)));
+        }
+        // Any secret has 32 bytes, which is less than RFC 7518 asks for HS384 and HS512. Their signatures are no weaker
+        // than HS256's with it.
+        return (Arrays.equals(algorithms, HMAC) ? builder.setRelaxVerificationKeyValidation() : builder).build();
     }
 
     public static TokenVerifier ofSecret(String secret, @Nullable String issuer, @Nullable String audience) {

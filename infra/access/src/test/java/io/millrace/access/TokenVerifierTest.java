@@ -42,6 +42,7 @@ class TokenVerifierTest {
         signature.setAlgorithmConstraints(AlgorithmConstraints.NO_CONSTRAINTS);
         signature.setAlgorithmHeaderValue(algorithm);
         signature.setKey(key);
+        signature.setDoKeyValidation(false);
         signature.setPayload(claims.replace('\'', '"'));
         return signature;
     }
@@ -53,6 +54,14 @@ class TokenVerifierTest {
         } catch (TokenVerifier.InvalidTokenException e) {
             return e.getMessage();
         }
+    }
+
+    @Test
+    void theShortestSecretServesEveryHmacAndASubjectMayBeANumber() throws Exception {
+        TokenVerifier verifier = TokenVerifier.ofSecret(SECRET, "idp", "shop");
+        assertThat(answer(verifier, "HS384", SHARED, VALID)).isEqualTo("ann");
+        assertThat(answer(verifier, "HS512", SHARED, VALID.replace("'ann'", "7,'jti':8")))
+                .isEqualTo("7");
     }
 
     @Test

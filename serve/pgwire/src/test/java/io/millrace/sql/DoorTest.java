@@ -68,6 +68,11 @@ class DoorTest {
             for (Connection connection : List.of(local, old, ann)) {
                 assertThat(rows(connection, LOOK_UP)).containsExactly("Ann");
             }
+            for (String way : List.of("channelBinding=require", "channelBinding=disable", "sslNegotiation=direct")) {
+                try (Connection connection = Shop.connect(far, tls + "&" + way + "&user=ann&password=" + password)) {
+                    assertThat(rows(connection, LOOK_UP)).containsExactly("Ann");
+                }
+            }
             assertThatThrownBy(() -> Shop.connect(far, "sslmode=disable&user=ann&password=" + password))
                     .hasMessageContaining("TLS only");
             for (String user : List.of("ann", "earlier", "nobody")) {

@@ -48,6 +48,7 @@ final class Startup {
 
     /** Reads what the client has come for; false if that was to cancel the query of another connection. */
     boolean read(WireServer server) throws IOException {
+        wire.acceptDirectTls(access);
         Message message = wire.readBody(' ', MAX_BYTES);
         int code = message.int32();
         while ((code == ASKS_FOR_TLS || code == ASKS_FOR_GSS) && !wire.isEncrypted()) {
@@ -120,10 +121,9 @@ final class Startup {
     }
 
     private Optional<User> byProof(ScramLogin login) throws IOException {
-        Message first = ask(BEGIN_SASL, ScramLogin.MECHANISM + "\0\0");
-        Optional<String> challenge = first.string().equals(ScramLogin.MECHANISM)
-                ? login.challenge(BinaryValues.utf8(first.take(first.int32())))
-                : Optional.empty();
+        List<String> mechanisms = login.offer(wire.certificate());
+        Message first = ask(BEGIN_SASL, String.join("\0", mechanisms) + "\0\0");
+        Optional<String> challenge = login.challenge(first.string(), BinaryValues.utf8(first.take(first.int32())));
         if (challenge.isEmpty()) {
             return Optional.empty();
         }

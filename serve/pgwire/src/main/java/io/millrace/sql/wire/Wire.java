@@ -4,14 +4,20 @@ import io.millrace.access.Access;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /** The socket of a client, as messages: a letter, a length that counts itself, and a body. For one thread. */
 final class Wire {
@@ -20,6 +26,11 @@ final class Wire {
 
     /** Arrow's driver sends the data of a COPY in pieces of 16 MB. */
     private static final int MAX_COPY_DATA_BYTES = 32 << 20;
+
+    /** The first byte of TLS. No first message of the protocol is long enough to begin with it. */
+    private static final int TLS_HANDSHAKE = 0x16;
+
+    private static final String PROTOCOL = "postgresql";
 
     private Socket socket;
     private DataInputStream in;
@@ -33,6 +44,36 @@ final class Wire {
         this.in = new DataInputStream(socket.getInputStream());
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);
+    }
+
+    /** Looks at the first byte of a connection, and begins TLS at once if the client has. */
+    void acceptDirectTls(@Nullable Access access) throws IOException {
+        InputStream first = new ByteArrayInputStream(new byte[] {in.readByte()});
+        boolean isHandshake = first.read() == TLS_HANDSHAKE;
+        first.reset();
+        if (!isHandshake || access == null) {
+            in = new DataInputStream(new SequenceInputStream(first, socket.getInputStream()));
+            return;
+        }
+        SSLSocket encrypted = (SSLSocket) access.tls().getSocketFactory().createSocket(socket, first, true);
+        socket = encrypted;
+        SSLParameters parameters = encrypted.getSSLParameters();
+        parameters.setApplicationProtocols(new String[] {PROTOCOL});
+        encrypted.setSSLParameters(parameters);
+        encrypted.startHandshake();
+        if (!PROTOCOL.equals(encrypted.getApplicationProtocol())) {
+            throw new SqlFailure(
+                    SqlState.PROTOCOL, "a connection that begins with TLS has to ask for the protocol " + PROTOCOL);
+        }
+        in = new DataInputStream(socket.getInputStream());
+    }
+
+    /** The one that the server has shown; null without TLS. */
+    @Nullable
+    X509Certificate certificate() {
+        return socket instanceof SSLSocket encrypted
+                ? (X509Certificate) encrypted.getSession().getLocalCertificates()[0]
+                : null;
     }
 
     void encrypt(Access access) throws IOException {
