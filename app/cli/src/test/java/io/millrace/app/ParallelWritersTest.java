@@ -46,8 +46,9 @@ class ParallelWritersTest {
                     CREATE TABLE owners (id int PRIMARY KEY);
                     INSERT INTO owners SELECT generate_series(0, %d);
                     CREATE TABLE owned (id int PRIMARY KEY REFERENCES owners, n bigint)""".formatted(KEYS));
-            String database = "'connector' = 'jdbc', 'url' = '%s', 'username' = '%s', 'password' = 'any'"
-                    .formatted(postgres.jdbcUrl(), PostgresServer.USER);
+            String database =
+                    "'connector' = 'jdbc', 'url' = '%s', 'username' = '%s', 'password' = 'any', 'sink.parallelism' = '9'"
+                            .formatted(postgres.jdbcUrl(), PostgresServer.USER);
             String[] statements = SQL.replace("DATABASE", database).split("(?=INSERT)");
             CommandRun.file(folder, "counts.sql", statements[0]);
             CommandRun.file(folder, "free.sql", statements[1]);

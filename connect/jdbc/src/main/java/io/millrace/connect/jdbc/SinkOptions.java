@@ -3,6 +3,7 @@ package io.millrace.connect.jdbc;
 import io.millrace.connect.TableOptions;
 import java.util.List;
 import org.apache.flink.connector.jdbc.core.table.JdbcConnectorOptions;
+import org.apache.flink.table.factories.FactoryUtil;
 
 /**
  * How a table is written.
@@ -23,6 +24,8 @@ record SinkOptions(int batchRows, int retries, int maxWriters) {
         }
         // How long rows may wait at most: they never wait longer than the database needs for those before.
         options.allow(List.of(JdbcConnectorOptions.SINK_BUFFER_FLUSH_INTERVAL));
-        return new SinkOptions(batchRows, retries, options.maxWriters());
+        // Each writer has its own transactions, so readers of the table would see a part of a checkpoint.
+        return new SinkOptions(
+                batchRows, retries, options.find(FactoryUtil.SINK_PARALLELISM).isPresent() ? options.maxWriters() : 1);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.connect.jdbc;
 
 import io.millrace.data.ErrorCode;
+import io.millrace.data.InfiniteTime;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
 import java.math.BigDecimal;
@@ -116,7 +117,7 @@ interface ValueReader {
             return null;
         }
         DecimalData decimal = DecimalData.fromBigDecimal(value, type.getPrecision(), type.getScale());
-        if (decimal == null) {
+        if (decimal == null || decimal.toBigDecimal().compareTo(value) != 0) {
             throw unfit(value, type);
         }
         return decimal;
@@ -142,6 +143,12 @@ interface ValueReader {
     private static @Nullable Object element(@Nullable Object value, LogicalType type) {
         if (value == null) {
             return null;
+        }
+        InfiniteTime infinite = type.is(LogicalTypeFamily.DATETIME) ? ValueWriter.INFINITE.get(value) : null;
+        if (infinite != null) {
+            return type.is(LogicalTypeFamily.TIMESTAMP)
+                    ? TimestampData.fromLocalDateTime(infinite.timestamp())
+                    : (Object) infinite.days();
         }
         return switch (type.getTypeRoot()) {
             case TINYINT -> (byte) within(((Number) value).intValue(), Byte.MIN_VALUE, Byte.MAX_VALUE, type);

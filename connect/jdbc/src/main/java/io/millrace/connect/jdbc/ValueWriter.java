@@ -12,6 +12,7 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.HexFormat;
+import java.util.Map;
 import org.apache.flink.table.data.ArrayData;
 import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.data.TimestampData;
@@ -22,6 +23,21 @@ import org.jspecify.annotations.Nullable;
 /** Gives Flink's internal data structures of one type to a statement. */
 final class ValueWriter {
     private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** What stands for an infinite value in PostgreSQL's driver. */
+    static final Map<Object, InfiniteTime> INFINITE = Map.of(
+            LocalDate.MIN,
+            InfiniteTime.NEGATIVE,
+            LocalDateTime.MIN,
+            InfiniteTime.NEGATIVE,
+            OffsetDateTime.MIN,
+            InfiniteTime.NEGATIVE,
+            LocalDate.MAX,
+            InfiniteTime.POSITIVE,
+            LocalDateTime.MAX,
+            InfiniteTime.POSITIVE,
+            OffsetDateTime.MAX,
+            InfiniteTime.POSITIVE);
 
     private final LogicalType type;
     private final StoredTable.Column stored;
@@ -65,9 +81,15 @@ final class ValueWriter {
             Object element = elements.getElementOrNull(array, i);
             converted[i] = element instanceof ArrayData inner
                     ? array(inner, (ArrayType) type.getElementType())
-                    : element == null ? null : external(element, type.getElementType());
+                    : element == null ? null : inArray(external(element, type.getElementType()));
         }
         return converted;
+    }
+
+    /** The driver takes the elements of an array as text. */
+    private static Object inArray(Object value) {
+        InfiniteTime infinite = INFINITE.get(value);
+        return infinite == null ? value : infinite.text();
     }
 
     private static Object external(Object value, LogicalType type) {

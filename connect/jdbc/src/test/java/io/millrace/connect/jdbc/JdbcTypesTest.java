@@ -45,20 +45,42 @@ class JdbcTypesTest {
     }
 
     @Test
+    void valuesDoNotDependOnTheUsersSettingsAndAreNotChanged() throws Exception {
+        TestDatabase database = TestDatabase.POSTGRES;
+        String columns =
+                "(id int PRIMARY KEY, latitude real, term interval, ends timestamp, months int[], rate numeric)";
+        database.execute("CREATE TABLE loans_in " + columns + "; CREATE TABLE loans_out " + columns + """
+                ; INSERT INTO loans_in VALUES (1, 52.520008, '-1 year 2 days', 'infinity', '{1}', 0.50),
+                  (2, 0, NULL, NULL, '[3:3]={5}', 0), (3, 0, NULL, NULL, NULL, 0.125);
+                ALTER ROLE CURRENT_USER SET extra_float_digits = -3; ALTER ROLE CURRENT_USER SET IntervalStyle = iso_8601""");
+        String declared =
+                "(id INT PRIMARY KEY NOT ENFORCED, latitude FLOAT, term STRING, ends TIMESTAMP(6), `months` ARRAY<INT>, rate DECIMAL(5, 2))";
+        try {
+            SqlRun run = SqlRun.toEnd("CREATE TABLE a " + declared + database.with("loans_in") + "CREATE TABLE b "
+                    + declared + database.with("loans_out") + "INSERT INTO b SELECT * FROM a;");
+            assertThat(run.letters()).hasSize(2);
+        } finally {
+            database.execute("ALTER ROLE CURRENT_USER RESET ALL");
+        }
+        assertThat(database.rows("SELECT * FROM loans_out"))
+                .isEqualTo(database.rows("SELECT * FROM loans_in WHERE id = 1"));
+    }
+
+    @Test
     void arraysOfDatesAndTimesStayWhatTheyAre() throws Exception {
         TestDatabase database = TestDatabase.POSTGRES;
         String columns =
                 "(id int PRIMARY KEY, days date[], clocks time(3)[], stamps timestamp[], moments timestamptz[])";
         database.execute("CREATE TABLE times_in " + columns + "; CREATE TABLE times_out " + columns + """
                 ; INSERT INTO times_in VALUES (1, '{1582-10-10,NULL}', '{23:59:59.999}', '{"2024-03-31 02:30:00.123456"}',
-                  '{"1800-01-01 00:00:00+00"}'), (2, '{}', NULL, '{NULL}', '{}')""");
+                  '{"1800-01-01 00:00:00+00"}'), (2, '{}', NULL, '{NULL}', '{}'), (3, '{infinity}', '{}', '{-infinity}', '{infinity}')""");
         String declared = "(id INT PRIMARY KEY NOT ENFORCED, `days` ARRAY<DATE>, clocks ARRAY<TIME(3)>,"
                 + " stamps ARRAY<TIMESTAMP(6)>, moments ARRAY<TIMESTAMP_LTZ(6)>)";
         SqlRun run = SqlRun.toEnd("CREATE TABLE a " + declared + database.with("times_in") + "CREATE TABLE b "
                 + declared + database.with("times_out") + "INSERT INTO b SELECT * FROM a;");
         assertThat(run.letters()).isEmpty();
         assertThat(database.rows("SELECT * FROM times_out ORDER BY id"))
-                .hasSize(2)
+                .hasSize(3)
                 .isEqualTo(database.rows("SELECT * FROM times_in ORDER BY id"));
     }
 
