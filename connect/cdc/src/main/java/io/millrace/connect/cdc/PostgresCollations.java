@@ -18,12 +18,12 @@ final class PostgresCollations {
             SELECT 100::oid AS oid, 'pg_catalog' AS schema, '' AS sql_schema, 'default' AS name, '"default"' AS sql_name,
               coalesce(j ->> 'datlocprovider', 'c') AS provider, true AS is_deterministic,
               quote_literal(coalesce(j ->> 'datlocale', j ->> 'daticulocale', j ->> 'datcollate')) AS locale,
-              quote_literal(j ->> 'datctype') AS ctype, quote_literal(j ->> 'daticurules') AS rules
+              quote_literal(j ->> 'datctype') AS ctype, quote_literal(j ->> 'daticurules') AS rules, 'B' < 'a' AS compares_bytes
             FROM pg_database d, to_jsonb(d) j WHERE d.datname = current_database()
             UNION ALL
             SELECT c.oid, n.nspname::text, quote_ident(n.nspname), c.collname::text, quote_ident(c.collname), c.collprovider::text, c.collisdeterministic,
               quote_literal(coalesce(j ->> 'colllocale', j ->> 'colliculocale', j ->> 'collcollate')),
-              quote_literal(j ->> 'collctype'), quote_literal(j ->> 'collicurules')
+              quote_literal(j ->> 'collctype'), quote_literal(j ->> 'collicurules'), false
             FROM pg_collation c JOIN pg_namespace n ON n.oid = c.collnamespace, to_jsonb(c) j
             WHERE c.oid <> 100 AND (n.nspname <> 'pg_catalog'
               OR c.oid IN (SELECT attcollation FROM pg_attribute UNION SELECT typcollation FROM pg_type))
@@ -55,7 +55,11 @@ final class PostgresCollations {
 
     /** What follows the name in {@code CREATE COLLATION}. */
     static String options(Row collation) {
-        String locale = collation.text("locale");
+        // The C library musl accepts the name of any locale, and compares bytes all the same.
+        boolean isMisnamed = collation.is("compares_bytes")
+                && collation.text("provider").equals("c")
+                && !collation.text("locale").matches("'(C|POSIX)(\\..*)?'");
+        String locale = isMisnamed ? "'C.utf8'" : collation.text("locale");
         return switch (collation.text("provider")) {
             case "i" ->
                 "(provider = icu, locale = " + locale

@@ -3,12 +3,15 @@ package io.millrace.connect.cdc;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -67,10 +70,12 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                WHERE r.ev_class = c.oid AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_class'::regclass AND u.oid <> c.oid) AS reads
             FROM %s WHERE c.relkind IN ('v', 'm') ORDER BY 1, 2""".formatted(RELATIONS);
 
-    /** For when {@link SessionZone} cannot log in. The log's zone often is that of the configuration. */
-    private static final String GUESSED_ZONE = """
-            SELECT coalesce((SELECT substr(setting, 10) FROM pg_db_role_setting s JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) setting
-              WHERE s.setrole = 0 AND d.datname = current_database() AND setting LIKE 'TimeZone=%'), current_setting('log_timezone')) AS zone""";
+    /** For when {@link SessionZone} cannot log in: that of the user or the database, if one is set. */
+    private static final String SET_ZONE = """
+            SELECT substr(setting, 10) AS zone FROM pg_db_role_setting s, unnest(s.setconfig) setting
+            WHERE s.setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = session_user)) AND setting LIKE 'TimeZone=%'
+              AND s.setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+            ORDER BY s.setrole DESC, s.setdatabase DESC""";
 
     private static final String SERVER = """
             SELECT current_setting('server_version_num') AS version, has_database_privilege(current_database(), 'CREATE') AS can_create,
@@ -197,7 +202,7 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
         }
         String zone = announced.get(ForeignAccess.Role.ZONE);
         return PostgresAccess.read(
-                connection, roles, zone == null ? connection.only(GUESSED_ZONE).text("zone") : zone, announced);
+                connection, roles, zone == null ? setZone(connection).orElse("") : zone, announced);
     }
 
     /** By PostgreSQL's name. */
@@ -205,13 +210,19 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
         try {
             return SessionZone.read(PostgresCatalog.properties(config));
         } catch (IOException e) {
-            String guess = connection.only(GUESSED_ZONE).text("zone");
-            LOG.warn(
-                    "The time zone of the database's sessions cannot be read, because {}. It is taken to be {}; compare that with SHOW timezone in psql.",
-                    e.getMessage(),
-                    guess);
-            return guess;
+            return setZone(connection)
+                    .orElseThrow(() -> new MillraceException(
+                            ErrorCode.NOT_FOUND,
+                            "The time zone of the database's sessions cannot be read, because " + e.getMessage(),
+                            "Run SHOW timezone in psql, and then: ALTER DATABASE "
+                                    + Publication.quoted(config.getOrDefault("database.dbname", ""))
+                                    + " SET timezone = '…';",
+                            e));
         }
+    }
+
+    private static Optional<String> setZone(CatalogConnection connection) throws SQLException {
+        return Optional.ofNullable(connection.first(SET_ZONE)).map(row -> row.text("zone"));
     }
 
     private Row server() throws SQLException {

@@ -47,6 +47,7 @@ final class ReplicationSlot implements AutoCloseable {
                    to_jsonb(s) ->> 'wal_status' = 'lost' AS is_lost, database = current_database() AS is_here,
                    CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - restart_lsn AS retained,
                    slot_name LIKE 'millrace\\_%' OR slot_name IN (SELECT pubname FROM pg_publication) AS is_ours,
+                   to_jsonb(s) ->> 'failover' = 'true' AND EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical') AS is_synchronized,
             """ + hasSession("slot_name") + " AS has_session FROM pg_replication_slots s";
 
     /** The setting of a stream whose tables accept a slot without a limit. */
@@ -196,7 +197,7 @@ final class ReplicationSlot implements AutoCloseable {
     String whyLost(Map<String, Object> offset) {
         Row own = own();
         if (own == null || own.is("is_lost")) {
-            return "its replication slot was dropped, or exceeded max_slot_wal_keep_size";
+            return "its replication slot was dropped, exceeded max_slot_wal_keep_size, or did not survive a failover";
         }
         long stored = Stream.of("lsn", "lsn_proc", "lsn_commit")
                 .mapToLong(field -> offset.get(field) instanceof Long lsn ? lsn : 0)
@@ -237,6 +238,8 @@ final class ReplicationSlot implements AutoCloseable {
      * A slot advances only with the commits that it delivers, and those of other tables are not delivered. So this commits a message
      * that changes no data. The driver could confirm the server's position by itself, but the stored offset would then fall behind the
      * slot, and lost changes could no longer be told from a quiet table.
+     *
+     * <p>A standby keeps its copy of a slot only after the slot has passed the place at which the standby began to copy it.
      */
     void heartbeat() throws SQLException {
         long intervalMillis = Long.parseLong(config.getOrDefault(DatabaseOptions.HEARTBEAT_SETTING, "0"));
@@ -246,7 +249,7 @@ final class ReplicationSlot implements AutoCloseable {
                 || intervalMillis <= 0
                 || nowNanos - heartbeatDueNanos < 0
                 || own == null
-                || own.number("retained") < HEARTBEAT_BYTES) {
+                || (own.number("retained") < HEARTBEAT_BYTES && !own.is("is_synchronized"))) {
             return;
         }
         heartbeatDueNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(intervalMillis);

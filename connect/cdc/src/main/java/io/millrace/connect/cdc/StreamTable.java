@@ -39,8 +39,8 @@ final class StreamTable {
     /** What a remembered key takes besides its bytes. */
     private static final int KEY_OVERHEAD_BYTES = 100;
 
-    /** How long values that may be too new can postpone the next boundary. */
-    private static final long MAX_POSTPONED_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** How long values that may be too new postpone the next boundary before that is reported. */
+    private static final long LONG_POSTPONED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     enum Phase {
         /** Another stream has written the topic up to a point from which that stream could resume. */
@@ -191,7 +191,9 @@ final class StreamTable {
     /** The declared columns that changes have lacked. */
     final Set<String> lackedColumns = new HashSet<>();
 
-    private long earlyValueNanos = System.nanoTime() - 2 * MAX_POSTPONED_NANOS;
+    /** Whether such values have postponed the end of this phase. */
+    private boolean isPostponed;
+
     private long phaseNanos = System.nanoTime();
     private List<FeedEvent> committed = new ArrayList<>();
     private final List<FeedEvent> open = new ArrayList<>();
@@ -289,6 +291,17 @@ final class StreamTable {
         return kept == null;
     }
 
+    /** Whether no query can need a copy. */
+    boolean hasAllColumns() {
+        return kept == null
+                && (schema == null
+                        || inspection == null
+                        || schema.lacking(CopiedSchema.of(inspection.tables())
+                                        .columns()
+                                        .keySet())
+                                .isEmpty());
+    }
+
     boolean keeps(String column) {
         return kept == null || kept.contains(column);
     }
@@ -365,6 +378,7 @@ final class StreamTable {
     void enter(Phase next) {
         phase = next;
         phaseNanos = System.nanoTime();
+        isPostponed = false;
         horizon = NO_HORIZON;
         writers = null;
         copy = null;
@@ -398,24 +412,23 @@ final class StreamTable {
     void mayBeAhead() {
         if (phase == Phase.CURRENT) {
             enter(Phase.CATCHING_UP);
-        } else if (phase == Phase.CATCHING_UP && nanosInPhase() < MAX_POSTPONED_NANOS) {
-            horizon = NO_HORIZON;
         } else if (phase == Phase.CATCHING_UP) {
-            earlyValueNanos = System.nanoTime();
+            horizon = NO_HORIZON;
+            isPostponed = true;
         }
     }
 
-    /** A warning while boundaries are no longer postponed for values that may be too new; otherwise null. */
+    /** A warning while values that may be too new have postponed the next boundary for long; otherwise null. */
     @Nullable
-    Finding earlyValues() {
-        if (System.nanoTime() - earlyValueNanos >= 2 * MAX_POSTPONED_NANOS) {
+    Finding postponement() {
+        if (!isPostponed || nanosInPhase() < LONG_POSTPONED_NANOS) {
             return null;
         }
         String sqlName = inspection == null || inspection.tables().size() != 1
                 ? "..."
                 : inspection.tables().get(0).sqlName();
         return Finding.inDatabase(
-                "a large value may show before the transaction that wrote it, because rows change faster than the values that"
+                "its views have been waiting for more than a minute, because rows change faster than the values that"
                         + " PostgreSQL omits from its log can be read",
                 "Run: ALTER TABLE " + sqlName + " REPLICA IDENTITY FULL;");
     }

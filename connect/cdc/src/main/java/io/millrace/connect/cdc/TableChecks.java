@@ -117,7 +117,7 @@ final class TableChecks {
     /** Has the columns copied that queries wait for, as far as the database has them. */
     private void serveRequests(List<StreamTable> passed) throws InterruptedException {
         Map<String, Set<String>> requested =
-                passed.stream().allMatch(StreamTable::keepsAllColumns) ? Map.of() : state.log.requestedColumns();
+                passed.stream().allMatch(StreamTable::hasAllColumns) ? Map.of() : state.log.requestedColumns();
         if (requested.isEmpty()) {
             return;
         }
@@ -218,7 +218,7 @@ final class TableChecks {
         List<Finding> warnings = new ArrayList<>(catalog.warnings());
 
         Optional.ofNullable(table.backfillFailure).ifPresent(warnings::add);
-        Optional.ofNullable(table.earlyValues()).ifPresent(warnings::add);
+        Optional.ofNullable(table.postponement()).ifPresent(warnings::add);
         Optional.ofNullable(state.lag.warning()).ifPresent(warnings::add);
         reader.reader().warn(warnings.isEmpty() ? null : Finding.error(warnings, read.name()));
         reader.reader()

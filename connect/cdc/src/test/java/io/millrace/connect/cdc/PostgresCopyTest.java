@@ -395,6 +395,30 @@ class PostgresCopyTest {
     }
 
     @Test
+    void aQueryWaitsForAColumnThatHasChanged() throws Exception {
+        execute("CREATE TABLE rescaled (id int PRIMARY KEY, cents int); INSERT INTO rescaled VALUES (1, 7)");
+        Map<String, String> options = options("rescaled");
+        options.put("slot.name", "rescaled");
+        try (DeclaredTable server = declare("rescaled", "id INT", options)) {
+            server.await("1");
+            execute(
+                    "ALTER TABLE rescaled ALTER cents TYPE bigint USING cents * 100; INSERT INTO rescaled VALUES (2, 0)");
+            server.await("1", "2");
+            Runnable endOfVisit = FeedPresence.beGuest();
+            try {
+                Await.until("a query has the new value", () -> {
+                    try (DeclaredTable query = declare("rescaled", "id INT, cents BIGINT", options)) {
+                        Await.until("it has rows", () -> query.history().contains("2, 0"));
+                        return query.history().contains("1, 700");
+                    }
+                });
+            } finally {
+                endOfVisit.run();
+            }
+        }
+    }
+
+    @Test
     void debeziumCopiesATableWhoseColumnsItMasks() throws Exception {
         execute(
                 "CREATE TABLE masked (id int PRIMARY KEY, secret text, body text); INSERT INTO masked VALUES (1, 'a', 'long')");

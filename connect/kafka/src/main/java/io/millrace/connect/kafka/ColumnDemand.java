@@ -60,7 +60,7 @@ final class ColumnDemand {
     }
 
     /**
-     * Has the stream copy the columns that it has left out, and waits for that copy. For a source that is not among the stream's readers.
+     * Has the stream copy the columns that it has left out or that have changed in the database, and waits for that copy. For a source that is not among the stream's readers.
      *
      * @param checkCanceled throws to end the wait; the copy then continues
      */
@@ -74,7 +74,7 @@ final class ColumnDemand {
                     request != null && FeedWriter.read(properties, request).isEmpty();
             Optional<String> state = state();
             StoredColumns now = columnsIn(state);
-            if (!now.isOnDemand() || (now.lacking().isEmpty() && !now.isCopying())) {
+            if (now.lacking().isEmpty() && !(now.isCopying() && (now.isOnDemand() || request != null))) {
                 return;
             } else if (request == null && !now.lacking().isEmpty()) {
                 request = send(now.lacking());
