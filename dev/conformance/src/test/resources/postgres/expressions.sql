@@ -533,7 +533,8 @@ span::interval >= interval '1 day'
 span::interval = '24 hours'
 age(ts, ts2)::text
 -- In the hour that repeats, the local times can be in the other order than the instants; docs/reference/sql.md lists that difference.
-CASE WHEN (tz < tz2) = (tz::timestamp < tz2::timestamp) THEN age(tz, tz2)::text END
+age(tz, tz2)::text
+? ts::time
 extract(year FROM age(d::timestamp, e::timestamp))
 (span::interval * n)::text
 (span::interval / k)::text
@@ -722,3 +723,39 @@ to_char(ends, 'YYYY')
 to_jsonb(ARRAY[endstz, 'infinity'])
 least(until, d)
 coalesce(ends, 'infinity')
+
+-- The text of a numeric has PostgreSQL's scale for each row
+coalesce(n, 0)::text
+concat(CASE WHEN i > 0 THEN n WHEN i < 0 THEN 1.5 ELSE k END, ' ', -coalesce(n, '1'))
+(n / 3)::text
+(coalesce(n, 1) * 1.5 + k)::text
+(1 / 3.0)::text
+round(coalesce(n, 0), 2)::text || coalesce(n, 0)::numeric(10, 2)::text
+round(q, 18)::text
+trim_scale(q)::text
+json_build_object('third', n / 3, 'or', coalesce(n, 0))::text
+floor(n / 7 * 7)
+ceil(l / 17.0 * 17)
+trunc(l / 23.0 * 23, 2)
+? (l || 'e-19')::numeric > 0
+round(('0.' || repeat('3', 25) || l * l)::numeric, 2)
+-- money
+(n::money / 3)::numeric
+(n::money / k)::numeric
+(n::money * 0.075)::numeric
+(2.5::float8 * n::money / 1.5 - '$1,000.25')::numeric
+n::money / '(3.00)'::money
+(coalesce(n::money, '0') / 7 * 300)::numeric::text
+-- Overflow of floating-point numbers
+x * x
+x + x
+-x - x
+r * r * r * r * r
+-- The longest match
+substring(t FROM 'a|ab|an?a')
+regexp_match(t, '(a|ab)(c|bcd)?(.*?)')
+regexp_replace(t, 'b.*?a+', '-', 'g')
+-- The microseconds of a time
+ts::time > '12:30:45.5'
+ts::time = ts2::time
+extract(microsecond FROM ts::time)

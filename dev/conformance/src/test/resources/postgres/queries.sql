@@ -20,6 +20,7 @@ SELECT 'all' AS label, count(*) FROM t GROUP BY 1
 SELECT k, flag, grouping(k, flag), count(*) FROM t GROUP BY CUBE (k, flag)
 SELECT k, upper(name), sum(price) FROM t GROUP BY GROUPING SETS ((k), (2), ())
 SELECT k, count(DISTINCT name) AS a, sum(DISTINCT n), avg(DISTINCT n), count(*) FILTER (WHERE flag), bool_and(flag), bool_or(n > 1), every(n < 9) FROM t GROUP BY k
+SELECT count(DISTINCT (CASE WHEN flag THEN n ELSE n * 1.0 END, k)) AS kinds, count(DISTINCT (n / 2.0, k)) AS halves FROM t
 SELECT k, variance(n), var_pop(price), stddev(price), stddev_samp(ratio), stddev_pop(n), var_samp(ratio) FROM t GROUP BY k
 SELECT corr(n, id), covar_pop(n, id), covar_samp(price, id), regr_slope(n, id), regr_intercept(n, id), regr_count(n, id), regr_r2(n, id), regr_avgx(n, id), regr_avgy(n, id), regr_sxx(n, id), regr_sxy(n, id), regr_syy(n, id) FROM t
 SELECT k, percentile_cont(0.5) WITHIN GROUP (ORDER BY price), percentile_disc(0.25) WITHIN GROUP (ORDER BY name DESC), mode() WITHIN GROUP (ORDER BY n) FROM t GROUP BY k
@@ -181,3 +182,8 @@ SELECT t.id, u.id AS other, t.doc ->> 'a' AS a, coalesce(u.doc -> 'b' ->> 'c', '
 SELECT t.id, t.doc #>> '{tags,0}' AS tag, coalesce(u.doc ->> 'a', 'none') AS a FROM t LEFT JOIN u ON u.id = t.k
 SELECT t.doc ->> 'a' AS a, count(u.doc -> 'tags' -> 0), max(t.doc ->> u.name) FROM t RIGHT JOIN u ON u.k = t.k GROUP BY 1
 SELECT id, doc -> 'tags' AS tags FROM t WHERE k NOT IN (SELECT id FROM u WHERE flag) AND n > 0.5 * (SELECT avg(n) FROM u)
+
+-- Texts that are PostgreSQL's to the character
+SELECT k, json_agg(s ORDER BY id)::text AS lines FROM (SELECT id, k FROM t) s GROUP BY k
+SELECT id, xpath('/a/b', ('<a><b z="' || id || '" a="2"><c y="" x=""/></b></a>')::xml)::text AS node FROM t
+SELECT k, avg(id)::text AS mean, (sum(id::money) / 7)::numeric AS share FROM t GROUP BY k

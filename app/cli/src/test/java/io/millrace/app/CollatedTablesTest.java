@@ -21,7 +21,7 @@ class CollatedTablesTest {
                         "words.sql",
                         "CREATE TABLE words (id int PRIMARY KEY, word text COLLATE \"sv-x-icu\", name text); CREATE INDEX by_name ON words (name);")
                 .with("early.sql", "CREATE MATERIALIZED VIEW early AS SELECT min(name) FROM words;");
-        assertThat(CommandRun.succeed("check", folder.toString())).contains("sv-x-icu is not applied");
+        assertThat(CommandRun.succeed("check", folder.toString())).contains("0 warnings");
         try (RunningFolder up = new RunningFolder(folder, 1, "--allow-ddl");
                 PortScript db = up.port()) {
             String ordered =

@@ -106,7 +106,7 @@ class OrdinarySchemaTest {
                         "-f",
                         dump,
                         up.place().sql()))
-                .contains("The reference to 'customers' is not enforced");
+                .doesNotContain("ERROR");
 
         run(
                 "pg_dump",
@@ -131,6 +131,11 @@ class OrdinarySchemaTest {
         } finally {
             postgres.execute("DROP SCHEMA IF EXISTS s CASCADE");
         }
+    }
+
+    @Test
+    void foreignKeysAgree() throws Exception {
+        compare(Files.readAllLines(SCRIPTS.resolve("foreign-keys.txt")));
     }
 
     /** In its own module, that script runs only through DuckDB. */
@@ -266,6 +271,14 @@ class OrdinarySchemaTest {
             assertThat(ours.run("CREATE SEQUENCE \"a/b\"")).contains("Its file is named after it");
             assertThat(ours.run("CREATE TABLE wrong (id int DEFAULT nextval('none'))"))
                     .contains("Sequence 'none' does not exist");
+            assertThat(ours.run("CREATE TABLE wrong (id int REFERENCES nowhere)"))
+                    .contains("add NOT ENFORCED");
+            assertThat(ours.run("CREATE TABLE wrong (id int REFERENCES slots (hits))"))
+                    .contains("matches no unique constraint");
+            assertThat(
+                            ours.run(
+                                    "BEGIN; CREATE TABLE loose (id int REFERENCES nowhere NOT ENFORCED); INSERT INTO loose VALUES (1); TABLE loose; ROLLBACK"))
+                    .contains("[1]");
         }
     }
 }

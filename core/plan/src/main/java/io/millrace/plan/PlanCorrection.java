@@ -26,7 +26,14 @@ public enum PlanCorrection {
     WINDOW_VARIANCE(6, "a variance or standard deviation over a window or a match loses its digits for large values"),
     GROUPING_KEY(6, "a constant or a repeated column keeps its value in the grouping sets that lack it"),
     GUARDED_SUBQUERY(6, "a subquery can fail for rows that a condition around it excludes"),
-    FROZEN_CLOCK(9, "a value that depends on the clock is computed only when its row changes");
+    FROZEN_CLOCK(9, "a value that depends on the clock is computed only when its row changes"),
+    LONGEST_MATCH(10, "a regular expression takes the first of several matches, and not the longest"),
+    NUMERIC_TEXT(10, "the text of a numeric has other digits than in PostgreSQL"),
+    MONEY(10, "a product or quotient of money keeps fractions of a cent"),
+    VALUE_TEXT(10, "the text of json_agg, xpath or a tstzrange differs from PostgreSQL's"),
+    TIME_FIELDS(10, "a time lacks its microseconds, or an age is wrong in the hour that the clock repeats"),
+    ASOF_NAN(10, "an ASOF JOIN does not take NaN for the greatest value"),
+    COLLATION(10, "text is compared by another collation than in PostgreSQL");
 
     private final int revision;
     private final String fault;

@@ -2,7 +2,6 @@ package io.millrace.planner;
 
 import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.flinksql.KernelModule;
-import io.millrace.planner.names.TypePlaces;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
@@ -10,15 +9,10 @@ import io.millrace.planner.text.FunctionBodies;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlLexer;
-import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.rewrite.FlinkEnvironment;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Prepares statements of either dialect: it translates PostgreSQL's definitions, binds its queries, and inlines the functions that are written in SQL. */
@@ -27,9 +21,9 @@ final class Dialects {
     private final InlineFunctions functions;
     private final PostgresStatements postgres;
     private final KernelModule kernels = new KernelModule();
-    private final Map<SqlPosition, List<SqlWarning>> differences = new HashMap<>();
+
     private UserTypes types = UserTypes.NONE;
-    private boolean hasMoney;
+
     private PostgresFunctions ofPostgres = PostgresFunctions.NONE;
 
     Dialects(FlinkEnvironment flink) {
@@ -40,7 +34,7 @@ final class Dialects {
 
     /** @param given any statement but the definition of a function in SQL */
     SqlStatement inFlink(SqlStatement given) {
-        hasMoney |= given.dialect() == SqlDialect.POSTGRES && TypePlaces.has(given, "money");
+
         SqlStatement statement =
                 given.dialect() == SqlDialect.POSTGRES ? postgres.translate(given) : functions.expand(given);
         kernels.declare(statement.tokens(), flink);
@@ -54,14 +48,7 @@ final class Dialects {
 
     /** Empty unless the statement is the header of a query in PostgreSQL's dialect. */
     Optional<PostgresQuery> query(SqlStatement statement) {
-        Optional<PostgresQuery> query = statement.original().map(original -> new PostgresQuery(original, session()));
-        query.ifPresent(bound -> differences.put(bound.statement().position(), bound.differences(hasMoney)));
-        return query;
-    }
-
-    /** Those from PostgreSQL that the {@link #query} of a statement is likely to meet. */
-    List<SqlWarning> differences(SqlStatement statement) {
-        return differences.getOrDefault(statement.original().orElse(statement).position(), List.of());
+        return statement.original().map(original -> new PostgresQuery(original, session()));
     }
 
     /** Runs a statement if it creates or drops a function in SQL or a type; returns whether it did. */

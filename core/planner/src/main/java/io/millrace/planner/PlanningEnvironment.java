@@ -527,7 +527,7 @@ final class PlanningEnvironment {
                         found.addAll(IntegerAverages.in(environment, part));
                         found.addAll(SyntaxTraps.in(part));
                     });
-            text.statements().forEach(part -> found.addAll(dialects.differences(part)));
+
             String table = target(statement);
             if (maintained.containsKey(table)) {
                 TableAsQuery.ignoredWatermark(statement).ifPresent(found::add);

@@ -15,13 +15,9 @@ import io.millrace.planner.postgres.BoundQuery;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.catalog.PlainTable;
 import io.millrace.planner.postgres.syntax.Query;
-import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.Statement;
-import io.millrace.planner.postgres.value.Difference;
 import io.millrace.planner.text.SqlError;
-import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlWarning;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.OuterOrder;
 import io.millrace.rewrite.PlanBuilder;
@@ -80,27 +76,6 @@ final class PostgresQuery {
 
     RowType type() {
         return first.type();
-    }
-
-    /** @param hasMoney whether a column of type {@code money} is in sight. The binder knows it only as a {@code numeric(19, 2)} */
-    List<SqlWarning> differences(boolean hasMoney) {
-        String subject = statement.definedName().map(name -> "'" + name + "'").orElse("This query");
-        return first.differences().entrySet().stream()
-                .filter(found -> hasMoney || found.getKey() != Difference.MONEY)
-                .map(found -> new SqlWarning(
-                        SqlWarning.Kind.DIFFERENCE,
-                        position(found.getValue()),
-                        subject + " may differ from PostgreSQL: "
-                                + found.getKey().reason(),
-                        found.getKey().hint()))
-                .toList();
-    }
-
-    /** The place can also be in the body of a function. */
-    private SqlPosition position(Span place) {
-        return place.start() >= statement.start() && place.end() <= statement.end() && place.start() < place.end()
-                ? statement.source().position(place.start(), place.end())
-                : statement.position();
     }
 
     LostOrder lostOrder() {

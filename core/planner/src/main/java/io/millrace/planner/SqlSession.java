@@ -22,7 +22,6 @@ import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlLexer;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.rewrite.FlinkEnvironment;
 import io.millrace.rewrite.OuterOrder;
@@ -174,11 +173,6 @@ public final class SqlSession {
                 return new SqlResult.Done();
             }
         }
-    }
-
-    /** The differences from PostgreSQL that the query of a view is likely to meet, once a statement has named the view. */
-    public List<SqlWarning> differencesOf(SqlStatement view) {
-        return environment.dialects().differences(view);
     }
 
     private SqlResult settings() {

@@ -19,7 +19,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -77,7 +76,7 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
                         each -> new TableRules(
                                 each,
                                 Collections.nCopies(each.columns().size(), TableRules.Column.PLAIN),
-                                new TableRules.Constraints(name + "_pkey", List.of(), List.of(), Set.of()),
+                                new TableRules.Constraints(name + "_pkey", List.of(), List.of(), List.of()),
                                 shape -> Optional.empty()));
             }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.app.CommandRun;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.PostgresServer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -48,27 +47,18 @@ class ImportedTypesTest {
     private Path folder;
 
     @Test
-    void anOlderProjectKeepsItsRowsUntilItOptsIn() throws Exception {
+    void anImportKeepsCollationsAndInfiniteDates() throws Exception {
         try (PostgresServer database = PostgresServer.startWithIcu("en-US", "wal_level=logical", "timezone=UTC")) {
             database.execute(DATABASE);
             String url = "postgresql://postgres@127.0.0.1:" + database.port() + "/postgres";
             assertThat(CommandRun.succeed("init", folder.toString(), "--from", url, "--views"))
-                    .contains("5 of 5 views", "'labels' may differ from PostgreSQL")
+                    .contains("4 of 5 views", "Converting a numeric to text")
                     .doesNotContain("code point");
-            Path server = folder.resolve("database.sql");
-            String current = Files.readString(server);
-            Files.writeString(server, current.replaceAll("(scan.(collations|infinity)) = 'true'", "$1 = 'false'"));
-            CommandRun.succeed("import", folder.toString());
-            assertThat(CommandRun.succeed("check", folder.toString(), "--database", url))
-                    .doesNotContain("+ COLLATION");
 
             try (Server up = new Server(folder, 0, List.of(), Map.of("PGPASSWORD", ""))) {
                 Await.until("it is healthy", () -> up.log().contains("Ctrl-C") && up.statusOf("/health") == 200);
                 up.ask("SET millrace.read_your_writes = on");
-                assertThat(up.ask(READS.get(0))).isEqualTo("3|Ann\n1|Zoe");
-                assertThat(up.ask("SELECT born FROM everyone WHERE id = 2")).isEqualTo("9999-12-31");
 
-                Files.writeString(server, current);
                 for (String read : READS) {
                     String expected = database.execute(read);
                     Await.until(read + " gives " + expected, () -> up.ask(read).equals(expected));

@@ -3,7 +3,6 @@ package io.millrace.app.projects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.CommandRun;
-import io.millrace.planner.postgres.value.Difference;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.PostgresServer;
 import java.nio.file.Files;
@@ -69,7 +68,7 @@ class ImportedViewsTest {
     }
 
     @Test
-    void theImportNamesTheDifferencesOfPlainAndMaterializedViews() throws Exception {
+    void theImportLeavesOutAViewThatWouldDiffer() throws Exception {
         try (PostgresServer database = PostgresServer.start("wal_level=logical")) {
             database.execute("""
                     CREATE SCHEMA billing;
@@ -81,34 +80,16 @@ class ImportedViewsTest {
             String url = "postgresql://postgres@127.0.0.1:" + database.port() + "/postgres";
             String imported = CommandRun.succeed("init", folder.toString(), "--from", url, "--views");
             assertThat(imported)
-                    .contains("4 of 4 views", "waiting is a plain view", "billing.overdue is a plain view")
+                    .contains("3 of 4 views", "Converting a numeric to text", "billing.overdue is a plain view")
                     .contains("does not inherit the ORDER BY of largest.");
-            List<String> warnings = differences(imported);
-            assertThat(warnings)
-                    .satisfiesExactlyInAnyOrder(
-                            line -> assertThat(line).contains("'waiting'", Difference.FREE_SCALE_AS_TEXT.reason()),
-                            line -> assertThat(line).contains("overdue'", Difference.FREE_SCALE_IN_JSON.reason()),
-                            line -> assertThat(line).contains("'documents'", Difference.FREE_SCALE_IN_JSON.reason()));
-            assertThat(differences(CommandRun.succeed("check", folder.toString())))
-                    .containsExactlyInAnyOrderElementsOf(warnings);
+            assertThat(folder.resolve("views/waiting.sql")).doesNotExist();
 
             Path definitions = folder.resolve("database.sql");
             Files.writeString(definitions, Files.readString(definitions).replace("${env:PGPASSWORD}", "unused"));
             database.execute(
-                    "CREATE OR REPLACE VIEW waiting AS SELECT now() - due AS age, coalesce(id, 0.5)::text AS label FROM bills");
-            assertThat(differences(importing()))
-                    .singleElement()
-                    .asString()
-                    .contains("'waiting'", Difference.ONE_SCALE_AS_TEXT.reason());
+                    "CREATE OR REPLACE VIEW waiting AS SELECT now() - due AS age, trim_scale(amount)::text AS label FROM bills");
+            assertThat(importing("--views")).contains("waiting is a plain view");
         }
-    }
-
-    /** The place and the message of each. */
-    private static List<String> differences(String output) {
-        return output.lines()
-                .filter(line -> line.contains("may differ from PostgreSQL"))
-                .map(line -> line.replaceFirst("^.*?views/", "").replaceFirst("\\. Give it a scale.*", ""))
-                .toList();
     }
 
     private void migrate(PostgresServer database, Server server, String url) throws Exception {

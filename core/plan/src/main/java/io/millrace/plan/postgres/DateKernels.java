@@ -14,6 +14,7 @@ import java.time.zone.ZoneRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Functions of dates and timestamps, which lie in the years 1 to 9999 or are {@linkplain InfiniteTime infinite}. Units are {@link TimeUnits#canonical}. */
@@ -37,6 +38,8 @@ public final class DateKernels {
 
     /** PostgreSQL gives an infinite number for these fields of an infinite value, and NULL for the others. */
     private static final Set<String> RISING_FIELDS = Set.of("year", "isoyear", "decade", "century", "millennium");
+
+    private static final Pattern INSTANT = Pattern.compile("(?<=\")[^\",]+(?=\")");
 
     private DateKernels() {}
 
@@ -93,6 +96,40 @@ public final class DateKernels {
 
     public static @Nullable Integer timestampTime(long micros) {
         return isInfinite(micros) ? null : (int) (Math.floorMod(micros, DAY) / 1000);
+    }
+
+    /** Fails for a timestamp with more digits than a time has. */
+    public static @Nullable Integer exactTime(long micros) {
+        return isInfinite(micros) ? null : wholeMillis(Math.floorMod(micros, DAY));
+    }
+
+    public static int textToTime(String text) {
+        return wholeMillis(TimeText.parseTimeInMicros(text));
+    }
+
+    private static int wholeMillis(long micros) {
+        if (micros % 1000 != 0) {
+            throw new ArithmeticException("time out of range: " + TimeText.time(micros)
+                    + " has microseconds; cast a timestamp to time(3) to round them");
+        }
+        return (int) (micros / 1000);
+    }
+
+    /** The same time of day on 1 January 1970. */
+    public static @Nullable Long timeOnFirstDay(long micros) {
+        return isInfinite(micros) ? null : Math.floorMod(micros, DAY);
+    }
+
+    /** The text of a range of instants in a zone. */
+    public static String rangeInZone(String range, String zone) {
+        return INSTANT.matcher(range)
+                .replaceAll(bound -> TimeText.timestamp(TimeText.parseTimestamp(bound.group(), zone), zone, false));
+    }
+
+    public static List<@Nullable String> rangesInZone(List<@Nullable String> ranges, String zone) {
+        List<@Nullable String> converted = new ArrayList<>();
+        ranges.forEach(range -> converted.add(range == null ? null : rangeInZone(range, zone)));
+        return converted;
     }
 
     public static long dateAndTime(int days, int millis) {

@@ -50,6 +50,18 @@ public final class FloatKernels {
         return value.floatValue();
     }
 
+    public static double floatAdd(double left, double right) {
+        return checked(left + right, Double.isInfinite(left) || Double.isInfinite(right), true);
+    }
+
+    public static double floatSubtract(double left, double right) {
+        return floatAdd(left, -right);
+    }
+
+    public static double floatMultiply(double left, double right) {
+        return checked(left * right, Double.isInfinite(left) || Double.isInfinite(right), left == 0 || right == 0);
+    }
+
     public static double floatDivide(double left, double right) {
         NumberKernels.requireDivisor(right != 0 || Double.isNaN(left));
         return checked(left / right, Double.isInfinite(left), left == 0 || Double.isInfinite(right));

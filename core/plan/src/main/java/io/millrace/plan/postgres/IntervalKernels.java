@@ -112,9 +112,14 @@ public final class IntervalKernels {
 
     /** Subtracts field by field, and borrows days from the month of the earlier timestamp. */
     public static String age(long later, long earlier) {
+        return signedAge(later, earlier, later < earlier);
+    }
+
+    /** @param isNegative for instants, their own order, which their local times need not have */
+    public static String signedAge(long later, long earlier, boolean isNegative) {
         DateKernels.requireFinite(later, earlier);
-        if (later < earlier) {
-            return intervalNegate(age(/* later= */ earlier, /* earlier= */ later));
+        if (isNegative) {
+            return intervalNegate(signedAge(/* later= */ earlier, /* earlier= */ later, false));
         }
         LocalDate to = DateKernels.date(later);
         LocalDate from = DateKernels.date(earlier);

@@ -257,6 +257,13 @@ public final class JsonKernels {
                 .collect(Collectors.joining(", ", "[", "]"));
     }
 
+    /** {@code json_agg} of rows, each of which but the first starts a line. */
+    public static String jsonLines(List<@Nullable String> rows) {
+        return IntStream.range(0, rows.size())
+                .mapToObj(i -> rows.get(i) == null ? "null" : (i == 0 ? "" : "\n ") + rows.get(i))
+                .collect(Collectors.joining(", ", "[", "]"));
+    }
+
     /** {@code row_to_json}, from the names and the JSON texts of the fields. */
     public static String jsonRow(List<String> names, List<@Nullable String> values) {
         return IntStream.range(0, names.size())

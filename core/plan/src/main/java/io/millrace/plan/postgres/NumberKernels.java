@@ -4,6 +4,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Functions of integers and {@code numeric}. The caller rounds a result to its type, and checks its range. */
@@ -20,6 +22,13 @@ public final class NumberKernels {
 
     /** The logarithm of a number that no result type holds. */
     private static final BigDecimal MAX_EXPONENT = BigDecimal.valueOf(100);
+
+    /** The decimal places of a {@code numeric} without a scale. */
+    public static final int FREE_SCALE = 18;
+
+    private static final int CENT_PLACES = 2;
+    private static final Pattern MONEY =
+            Pattern.compile("\\s*\\$?\\s*[-+(]?\\s*\\$?\\s*+([\\d,]*(?:\\.\\d*)?)[\\s)$+-]*");
 
     private NumberKernels() {}
 
@@ -139,6 +148,82 @@ public final class NumberKernels {
 
     public static BigDecimal numericModulo(BigDecimal left, BigDecimal right) {
         return left.subtract(numericQuotient(left, right).multiply(right));
+    }
+
+    /** An operator on the texts of two numerics, with the scale that PostgreSQL gives its result. */
+    public static String exactArithmetic(String left, String symbol, String right) {
+        BigDecimal first = new BigDecimal(left);
+        BigDecimal second = new BigDecimal(right);
+        BigDecimal result = switch (symbol) {
+            case "+" -> first.add(second);
+            case "-" -> first.subtract(second);
+            case "*" -> first.multiply(second);
+            case "/" -> numericDivide(first, second);
+            default -> numericModulo(first, second);
+        };
+        return result.toPlainString();
+    }
+
+    /** Rounds the text of a numeric as one of the kernels with these names does. */
+    public static BigDecimal exactRounding(String text, String kernel, int places) {
+        BigDecimal value = ConversionKernels.textToNumeric(text);
+        // As in KernelValues, a huge exponent must not be scaled.
+        long whole = (long) value.precision() - value.scale();
+        require(value.signum() == 0 || whole <= MAX_PLACES, "numeric overflow: " + text + " has too many digits");
+        BigDecimal near = value.signum() == 0 || whole < -2 * MAX_PLACES
+                ? BigDecimal.valueOf(value.signum(), 2 * MAX_PLACES)
+                : value;
+        return switch (kernel) {
+            case "numericRound" -> numericRound(near, places);
+            case "numericTrunc" -> numericTrunc(near, places);
+            case "numericFloor" -> numericFloor(near);
+            default -> numericCeil(near);
+        };
+    }
+
+    /** Fails if a numeric without a scale would round the value. */
+    public static BigDecimal numericUnrounded(BigDecimal value) {
+        if (value.scale() > FREE_SCALE && value.stripTrailingZeros().scale() > FREE_SCALE) {
+            throw new ArithmeticException("numeric overflow: " + value + " has more than " + FREE_SCALE
+                    + " decimal places, so it needs a numeric(p, s) or double precision");
+        }
+        return value;
+    }
+
+    public static BigDecimal textToUnrounded(String text) {
+        return numericUnrounded(ConversionKernels.textToNumeric(text));
+    }
+
+    /** As the locale C reads an amount. */
+    public static BigDecimal textToMoney(String text) {
+        Matcher parts = MONEY.matcher(text);
+        if (!parts.matches()) {
+            throw ConversionKernels.invalid("money", text);
+        }
+        BigDecimal amount = new BigDecimal("0" + parts.group(1).replace(",", ""));
+        return text.contains("-") || text.contains("(") ? amount.negate() : amount;
+    }
+
+    /** Drops the fractions of a cent. */
+    public static BigDecimal moneyShare(BigDecimal amount, BigDecimal divisor) {
+        requireDivisor(divisor.signum() != 0);
+        return amount.divide(divisor, CENT_PLACES, RoundingMode.DOWN);
+    }
+
+    /** PostgreSQL multiplies or divides the cents in floating point. */
+    public static BigDecimal moneyScaled(BigDecimal amount, double factor, boolean divides) {
+        requireDivisor(!divides || factor != 0);
+        return BigDecimal.valueOf(
+                FloatKernels.floatToInteger(divides ? cents(amount) / factor : cents(amount) * factor), CENT_PLACES);
+    }
+
+    public static double moneyRatio(BigDecimal amount, BigDecimal divisor) {
+        requireDivisor(divisor.signum() != 0);
+        return cents(amount) / cents(divisor);
+    }
+
+    private static double cents(BigDecimal amount) {
+        return amount.movePointRight(CENT_PLACES).doubleValue();
     }
 
     public static BigDecimal numericAbs(BigDecimal value) {

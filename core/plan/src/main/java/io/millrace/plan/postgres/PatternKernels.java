@@ -85,24 +85,24 @@ public final class PatternKernels {
     }
 
     public static boolean regexpLike(String text, String pattern, String flags) {
-        return find(single(pattern, flags).matcher(text), text);
+        return PosixMatch.exists(PosixPattern.compile(pattern, single(flags)), text);
     }
 
     public static @Nullable List<@Nullable String> regexpMatch(String text, String pattern, String flags) {
-        Matcher match = single(extracting(pattern), flags).matcher(text);
-        return find(match, text) ? groups(match) : null;
+        PosixMatch match = matches(text, pattern, single(flags));
+        return match.find() ? groups(match) : null;
     }
 
     public static List<List<@Nullable String>> regexpMatches(String text, String pattern, String flags) {
-        Matcher match = PosixPattern.compile(extracting(pattern), flags).matcher(text);
+        PosixMatch match = matches(text, pattern, flags);
         List<List<@Nullable String>> matches = new ArrayList<>();
-        while ((matches.isEmpty() || flags.contains("g")) && find(match, text)) {
+        while ((matches.isEmpty() || flags.contains("g")) && match.find()) {
             matches.add(groups(match));
         }
         return matches;
     }
 
-    private static List<@Nullable String> groups(Matcher match) {
+    private static List<@Nullable String> groups(PosixMatch match) {
         List<@Nullable String> groups = new ArrayList<>();
         for (int group = Math.min(1, match.groupCount()); group <= match.groupCount(); group++) {
             groups.add(match.group(group));
@@ -117,8 +117,8 @@ public final class PatternKernels {
     }
 
     public static @Nullable String regexpSubstr(String text, String pattern) {
-        Matcher match = single(extracting(pattern), "").matcher(text);
-        return find(match, text) ? match.group() : null;
+        PosixMatch match = matches(text, pattern, "");
+        return match.find() ? match.group(0) : null;
     }
 
     public static int regexpCount(String text, String pattern) {
@@ -126,10 +126,10 @@ public final class PatternKernels {
     }
 
     public static String regexpReplace(String text, String pattern, String replacement, String flags) {
-        Matcher match = PosixPattern.compile(extracting(pattern), flags).matcher(text);
+        PosixMatch match = matches(text, pattern, flags);
         StringBuilder result = new StringBuilder();
         int end = 0;
-        for (boolean isWanted = true; isWanted && find(match, text); isWanted = flags.contains("g")) {
+        for (boolean isWanted = true; isWanted && match.find(); isWanted = flags.contains("g")) {
             result.append(text, end, match.start());
             result.append(
                     replacement.indexOf('\\') < 0
@@ -142,7 +142,7 @@ public final class PatternKernels {
         return result.append(text, end, text.length()).toString();
     }
 
-    private static String referred(Matcher match, String reference) {
+    private static String referred(PosixMatch match, String reference) {
         if (reference.equals("\\")) {
             return reference;
         }
@@ -152,10 +152,10 @@ public final class PatternKernels {
 
     /** An empty match does not count at either end, or right after another match. */
     public static List<String> regexpSplit(String text, String pattern, String flags) {
-        Matcher match = single(extracting(pattern), flags).matcher(text);
+        PosixMatch match = matches(text, pattern, single(flags));
         List<String> parts = new ArrayList<>();
         int start = 0;
-        while (find(match, text)) {
+        while (match.find()) {
             if (match.start() < text.length() && match.end() > start) {
                 parts.add(text.substring(start, match.start()));
                 start = match.end();
@@ -165,32 +165,20 @@ public final class PatternKernels {
         return parts;
     }
 
-    /** After an empty match, Java may go on between the two halves of a character. */
-    private static boolean find(Matcher match, String text) {
-        try {
-            boolean isFound = match.find();
-            if (isFound && match.start() < text.length() && Character.isLowSurrogate(text.charAt(match.start()))) {
-                return match.find(match.start() + 1);
-            }
-            return isFound;
-        } catch (StackOverflowError e) {
-            throw new IllegalArgumentException("the regular expression is too complex for this text", e);
+    private static PosixMatch matches(String text, String pattern, String flags) {
+        PosixPattern.Compiled compiled = PosixPattern.compile(pattern, flags);
+        if (!compiled.isExact()) {
+            throw new IllegalArgumentException(
+                    "the regular expression '" + pattern
+                            + "' has a back reference beside alternatives, a repeated group or a non-greedy quantifier, which is not supported");
         }
+        return new PosixMatch(compiled, text);
     }
 
-    private static String extracting(String pattern) {
-        if ((pattern.contains("*?") || pattern.contains("+?") || pattern.contains("}?"))
-                && PosixPattern.mixesGreed(pattern)) {
-            throw new IllegalArgumentException("the regular expression '" + pattern
-                    + "' mixes greedy and non-greedy quantifiers, which is not supported");
-        }
-        return pattern;
-    }
-
-    private static Pattern single(String pattern, String flags) {
+    private static String single(String flags) {
         if (flags.contains("g")) {
             throw new IllegalArgumentException("this function does not support the option 'g'");
         }
-        return PosixPattern.compile(pattern, flags);
+        return flags;
     }
 }

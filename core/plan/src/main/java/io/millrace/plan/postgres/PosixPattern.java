@@ -1,68 +1,83 @@
 package io.millrace.plan.postgres;
 
+import io.millrace.plan.postgres.PosixNode.Greed;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Translates PostgreSQL's regular expressions into Java's. What has no exact counterpart is refused. */
+/** Translates PostgreSQL's regular expressions into Java's, and into a tree for {@link PosixMatch}. What has no exact counterpart is refused. */
 final class PosixPattern {
     private static final int MAX_CACHED = 256;
-    private static final Map<Key, Pattern> CACHE = new ConcurrentHashMap<>();
+    private static final Map<Key, Compiled> CACHE = new ConcurrentHashMap<>();
     private static final String WORD = "[\\p{IsAlphabetic}\\p{IsDigit}_]";
     private static final String SPACE = "[\\p{javaWhitespace}&&[^\\x1c-\\x1f]]";
     private static final String WORD_START = "(?<!" + WORD + ")(?=" + WORD + ")";
     private static final String WORD_END = "(?<=" + WORD + ")(?!" + WORD + ")";
-    private static final Pattern BOUND = Pattern.compile("\\{\\d{1,3}(,\\d{0,3})?}");
+    private static final Pattern QUANTIFIER =
+            Pattern.compile("(?:[*+?]|\\{(?<least>\\d{1,3})(?:,(?<most>\\d{0,3}))?})(?<lazy>\\?)?");
     private static final Pattern GROUP = Pattern.compile("\\((\\?(:|=|!|<=|<!))?");
 
     private record Key(String pattern, String flags) {}
+
+    /**
+     * @param root null if Java's match is PostgreSQL's, or if the expression is not {@code isExact}
+     * @param isExact whether the extent and the groups of a match can be found, and not only whether there is one
+     */
+    record Compiled(Pattern java, @Nullable PosixNode root, boolean isExact) {}
 
     private final String source;
     private final StringBuilder java = new StringBuilder();
     private int at;
     private boolean ignoresCase;
     private boolean hasLines;
-    private boolean hasGreedy;
-    private boolean hasLazy;
+    private int groups;
+    private int lookarounds;
+    private boolean hasReference;
+
+    // What can make Java's first match another one than PostgreSQL's.
+    private boolean hasChoice;
+    private int variableQuantifiers;
 
     private PosixPattern(String source) {
         this.source = source;
     }
 
     /** @param flags PostgreSQL's letters; {@code g} is left to the caller */
-    static Pattern compile(String pattern, String flags) {
+    static Compiled compile(String pattern, String flags) {
         if (CACHE.size() > MAX_CACHED) {
             CACHE.clear();
         }
         return CACHE.computeIfAbsent(new Key(pattern, flags), key -> new PosixPattern(pattern).translate(flags));
     }
 
-    private Pattern translate(String flags) {
+    private Compiled translate(String flags) {
         flags.chars().filter(flag -> flag != 'g').forEach(this::flag);
         if (source.matches("(?s)\\(\\?[a-z]+\\).*")) {
             at = source.indexOf(')') + 1;
             source.substring(2, at - 1).chars().forEach(this::flag);
         }
-        while (at < source.length()) {
-            next();
+        PosixNode root = choice();
+        if (at < source.length()) {
+            throw invalid("parentheses () not balanced");
         }
+        boolean needsTree = (hasChoice || variableQuantifiers > 1) && !hasReference;
+        return new Compiled(compiledFrom(0), needsTree ? root : null, !(hasReference && hasChoice));
+    }
+
+    /** The translation from a place on. */
+    private Pattern compiledFrom(int start) {
         try {
-            return Pattern.compile(java.toString(), ignoresCase ? Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE : 0);
+            return Pattern.compile(
+                    java.substring(start), ignoresCase ? Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE : 0);
         } catch (PatternSyntaxException e) {
             throw invalid(e.getDescription());
         }
-    }
-
-    /**
-     * Whether the first quantifier is non-greedy and a later one is not, or the reverse. PostgreSQL then lets the first decide the length of
-     * the whole match.
-     */
-    static boolean mixesGreed(String pattern) {
-        PosixPattern translation = new PosixPattern(pattern);
-        var unused = translation.translate("");
-        return translation.hasGreedy && translation.hasLazy;
     }
 
     private void flag(int flag) {
@@ -73,54 +88,95 @@ final class PosixPattern {
         }
     }
 
-    private void next() {
+    private PosixNode choice() {
+        List<PosixNode> branches = new ArrayList<>(List.of(sequence()));
+        while (source.startsWith("|", at)) {
+            java.appendCodePoint(take());
+            hasChoice = true;
+            branches.add(sequence());
+        }
+        return branches.size() == 1 ? branches.get(0) : new PosixNode.Choice(branches);
+    }
+
+    private PosixNode sequence() {
+        List<PosixNode> parts = new ArrayList<>();
+        while (at < source.length() && "|)".indexOf(source.charAt(at)) < 0) {
+            parts.add(quantified(atom()));
+        }
+        return new PosixNode.Sequence(parts);
+    }
+
+    private PosixNode atom() {
+        if (isAtQuantifier()) {
+            throw invalid("quantifier operand invalid");
+        }
+        int start = java.length();
         int character = take();
+        int escaped = character == '\\' && at < source.length() ? source.charAt(at) : 0;
         switch (character) {
             case '.' -> java.append(hasLines ? "[^\\n]" : "(?s:.)");
             case '^' -> java.append(hasLines ? "(?<![^\\n])" : "\\A");
             case '$' -> java.append(hasLines ? "(?![^\\n])" : "\\z");
-            case '|', ')' -> java.appendCodePoint(character);
-            case '(' -> group();
-            case '*', '+', '?' -> quantifier(Character.toString(character));
-            case '{' -> bound();
+            case '(' -> {
+                return group(start);
+            }
             case '[' -> bracket();
             case '\\' -> java.append(escape(false));
             default -> java.append(literal(character));
         }
+        hasReference |= escaped >= '1' && escaped <= '9';
+        return character == '^' || character == '$' || "AZmMyY".indexOf(escaped) >= 0
+                ? new PosixNode.Constraint(compiledFrom(start))
+                : new PosixNode.Characters(compiledFrom(start));
     }
 
-    private void group() {
+    /** Parentheses within a lookaround capture nothing. */
+    private PosixNode group(int start) {
         Matcher open = GROUP.matcher(source).region(at - 1, source.length());
-        if (open.lookingAt()) {
-            java.append(open.group());
-            at = open.end();
-        }
-        if (source.startsWith("?", at)) {
-            throw invalid("quantifier operand invalid");
-        }
+        String opening = open.lookingAt() ? open.group() : "(";
+        at += opening.length() - 1;
+        boolean isLookaround = !opening.equals("(") && !opening.equals("(?:");
+        int number = opening.equals("(") && lookarounds == 0 ? ++groups : 0;
+        java.append(opening.equals("(") && number == 0 ? "(?:" : opening);
+        lookarounds += isLookaround ? 1 : 0;
+        PosixNode body = choice();
+        lookarounds -= isLookaround ? 1 : 0;
+        java.appendCodePoint(take());
+        return isLookaround
+                ? new PosixNode.Constraint(compiledFrom(start))
+                : number > 0 ? new PosixNode.Group(number, body) : body;
     }
 
-    private void bound() {
-        Matcher bound = BOUND.matcher(source).region(at - 1, source.length());
-        if (bound.lookingAt()) {
-            at = bound.end();
-            quantifier(bound.group());
-        } else if (at < source.length() && Character.isDigit(source.charAt(at))) {
+    private boolean isAtQuantifier() {
+        return at < source.length()
+                && ("*+?".indexOf(source.charAt(at)) >= 0
+                        || (source.charAt(at) == '{'
+                                && at + 1 < source.length()
+                                && Character.isDigit(source.charAt(at + 1))));
+    }
+
+    private PosixNode quantified(PosixNode atom) {
+        if (!isAtQuantifier()) {
+            return atom;
+        }
+        Matcher quantifier = QUANTIFIER.matcher(source).region(at, source.length());
+        if (!quantifier.lookingAt()) {
             throw invalid("invalid repetition count");
-        } else {
-            java.append("\\{");
         }
-    }
-
-    private void quantifier(String text) {
-        boolean isLazy = source.startsWith("?", at);
-        at += isLazy ? 1 : 0;
-        if (at < source.length() && "*+?".indexOf(source.charAt(at)) >= 0) {
-            throw invalid("quantifier operand invalid");
-        }
-        hasLazy |= isLazy;
-        hasGreedy |= !isLazy && !text.matches("\\{\\d+}");
-        java.append(text).append(isLazy ? "?" : "");
+        char symbol = source.charAt(at);
+        at = quantifier.end();
+        java.append(quantifier.group());
+        boolean isFixed = symbol == '{' && quantifier.group("most") == null;
+        int least = symbol == '{' ? Integer.parseInt(quantifier.group("least")) : symbol == '+' ? 1 : 0;
+        String limit = symbol == '{' ? quantifier.group(isFixed ? "least" : "most") : symbol == '?' ? "1" : "";
+        boolean isLazy = quantifier.group("lazy") != null;
+        variableQuantifiers += isFixed ? 0 : 1;
+        hasChoice |= isLazy || !(atom instanceof PosixNode.Characters || isFixed);
+        return new PosixNode.Repeat(
+                atom,
+                least,
+                limit.isEmpty() ? PosixNode.Repeat.UNLIMITED : Integer.parseInt(limit),
+                limit.equals("0") ? Greed.NONE : isFixed ? atom.greed() : isLazy ? Greed.SHORTEST : Greed.LONGEST);
     }
 
     private void bracket() {
@@ -183,7 +239,12 @@ final class PosixPattern {
             case 'Y' -> "(?!" + WORD_START + "|" + WORD_END + ")";
             case 'b' -> literal('\b');
             case 'B' -> literal('\\');
-            case 'n', 'r', 't', 'f', 'u', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> "\\" + (char) character;
+            case 'u' -> {
+                StringBuilder digits = new StringBuilder("\\u");
+                IntStream.range(0, 4).forEach(i -> digits.appendCodePoint(take()));
+                yield digits.toString();
+            }
+            case 'n', 'r', 't', 'f', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> "\\" + (char) character;
             default -> {
                 if (Character.isLetterOrDigit(character)) {
                     throw invalid("the escape \\" + Character.toString(character) + " is not supported");

@@ -57,11 +57,15 @@ final class TimeText {
     }
 
     static int parseTime(String text) {
+        return (int) (parseTimeInMicros(text) / 1000);
+    }
+
+    static long parseTimeInMicros(String text) {
         long micros = time(match(TIME_OF_DAY, text, "time"), text);
         if (micros >= DAY) {
             throw ConversionKernels.invalid("time", text);
         }
-        return (int) (micros / 1000);
+        return micros;
     }
 
     private static Matcher match(Pattern pattern, String text, String type) {

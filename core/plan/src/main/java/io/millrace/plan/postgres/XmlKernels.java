@@ -14,6 +14,7 @@ import javax.xml.namespace.NamespaceContext;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
+import javax.xml.parsers.SAXParserFactory;
 import javax.xml.xpath.XPath;
 import javax.xml.xpath.XPathEvaluationResult;
 import javax.xml.xpath.XPathExpressionException;
@@ -21,6 +22,9 @@ import javax.xml.xpath.XPathFactory;
 import javax.xml.xpath.XPathNodes;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Document;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.Attributes;
 import org.xml.sax.InputSource;
 import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
@@ -42,13 +46,15 @@ public final class XmlKernels {
     public static List<String> xpath(String path, String document, List<@Nullable String> namespaces) {
         XPath evaluator = XPathFactory.newDefaultInstance().newXPath();
         evaluator.setNamespaceContext(new Prefixes(namespaces));
+        Document parsed = parse(document, true, document);
         XPathEvaluationResult<?> result;
         try {
-            result = evaluator.evaluateExpression(path, parse(document, true, document));
+            result = evaluator.evaluateExpression(path, parsed);
         } catch (XPathExpressionException e) {
             throw new IllegalArgumentException("invalid XPath expression: '" + path + "'", e);
         }
         if (result.value() instanceof XPathNodes nodes) {
+            numberAttributes(parsed, document);
             List<String> texts = new ArrayList<>();
             nodes.forEach(node -> texts.add(XmlText.of(node)));
             return texts;
@@ -57,6 +63,30 @@ public final class XmlKernels {
                 result.value() instanceof Double number
                         ? ConversionKernels.printValue(number, "float8", "")
                         : XmlText.escaped(result.value().toString()));
+    }
+
+    /** A document has the attributes of an element in alphabetical order, so their places come from a second look at its text. */
+    private static void numberAttributes(Document parsed, String xml) {
+        NodeList elements = parsed.getElementsByTagName("*");
+        DefaultHandler numbering = new DefaultHandler() {
+            private int next;
+
+            @Override
+            public void startElement(String uri, String localName, String name, Attributes attributes) {
+                Element element = (Element) elements.item(next++);
+                for (int i = 0; i < attributes.getLength(); i++) {
+                    element.getAttributeNode(attributes.getQName(i)).setUserData(XmlText.PLACE, i, null);
+                }
+            }
+        };
+        try {
+            // It has been parsed once, and so has no document type.
+            SAXParserFactory.newDefaultInstance()
+                    .newSAXParser()
+                    .parse(new InputSource(new StringReader(xml)), numbering);
+        } catch (SAXException | IOException | ParserConfigurationException e) {
+            throw ConversionKernels.invalid("xml", xml);
+        }
     }
 
     private static Document parse(String xml, boolean resolvesPrefixes, String written) {

@@ -1,5 +1,6 @@
 package io.millrace.plan.postgres;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,9 @@ import org.w3c.dom.Node;
 
 /** Writes a node as PostgreSQL's {@code xpath} returns it. An element declares the namespaces that it uses of those around it. */
 final class XmlText {
+    /** The key of the user data with the place of an attribute in its element. */
+    static final String PLACE = "place";
+
     private final StringBuilder text = new StringBuilder();
     private final Node top;
 
@@ -67,8 +71,10 @@ final class XmlText {
 
     private void element(Node element) {
         NamedNodeMap map = element.getAttributes();
-        List<Node> attributes =
-                IntStream.range(0, map.getLength()).mapToObj(map::item).toList();
+        List<Node> attributes = IntStream.range(0, map.getLength())
+                .mapToObj(map::item)
+                .sorted(Comparator.comparing(each -> (Integer) each.getUserData(PLACE)))
+                .toList();
         text.append('<').append(element.getNodeName());
         noteNamespace(element, element);
         attributes.stream()

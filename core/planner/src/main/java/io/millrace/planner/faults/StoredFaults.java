@@ -76,7 +76,14 @@ public final class StoredFaults {
                     EQUAL_VALUES,
                     WINDOW_VARIANCE,
                     GROUPING_KEY,
-                    GUARDED_SUBQUERY -> isNoted;
+                    GUARDED_SUBQUERY,
+                    LONGEST_MATCH,
+                    NUMERIC_TEXT,
+                    MONEY,
+                    VALUE_TEXT,
+                    TIME_FIELDS,
+                    ASOF_NAN,
+                    COLLATION -> isNoted;
             case UUID_SPELLING ->
                 fresh.nodes().stream()
                         .anyMatch(node -> node instanceof Calc calc

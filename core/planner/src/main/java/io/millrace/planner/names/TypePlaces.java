@@ -26,12 +26,6 @@ public final class TypePlaces {
         return new TypePlaces(statement).find();
     }
 
-    /** Whether a statement names a type. */
-    public static boolean has(SqlStatement statement, String type) {
-        return statement.tokens().stream().anyMatch(token -> token.isWord(type))
-                && in(statement).stream().anyMatch(name -> name.path().equals(List.of(type)));
-    }
-
     private List<Written> find() {
         List<Written> found = new ArrayList<>();
         Deque<Integer> open = new ArrayDeque<>();

@@ -153,7 +153,10 @@ final class Aggregates {
             case "count" ->
                 skipping("COUNT", Type.INT8, modifiers.isDistinct() ? casts.identity(arguments.get(0)) : value);
             case "approx_count_distinct" -> placed(unplaced("COUNT", Type.INT8, passing(casts.identity(value))), true);
-            case "sum" -> sum(value);
+            case "sum" ->
+                value.type().equals(Type.MONEY)
+                        ? casts.exactly(Objects.requireNonNull(sum(value)), Type.MONEY)
+                        : sum(value);
             case "avg" -> average(value);
             case "min", "max" -> extreme(name.toUpperCase(Locale.ROOT), value);
             case "bool_and", "every", "bool_or" ->
@@ -266,6 +269,9 @@ final class Aggregates {
                     : floating("/", skipping("SUM", Type.FLOAT8, number), skipping("COUNT", Type.INT8, number));
         }
         Value sum = sum(value);
+        if (sum != null) {
+            casts.scales().aggregated("sum", List.of(value), sum);
+        }
         return sum == null
                 ? null
                 : binding.operators.apply(
@@ -350,15 +356,20 @@ final class Aggregates {
             Value pairs = array(binding.generic.pair(value, arguments.get(1)));
             return GenericFunctions.typed(kernel("jsonObject", Type.TEXT, pairs, Literals.text(" ")), json);
         } else if (name.startsWith("json")) {
-            casts.differences().inJson(value);
-            return GenericFunctions.typed(
-                    kernel(
+            boolean hasLines = name.equals("json_agg") && value.origin() == Value.Origin.ROW;
+            if (hasLines) {
+                casts.note(PlanCorrection.VALUE_TEXT);
+            }
+            Value elements = array(casts.inZone(value));
+            Value text = hasLines
+                    ? kernel("jsonLines", Type.TEXT, elements)
+                    : kernel(
                             "jsonArrayOf",
                             Type.TEXT,
-                            array(value),
+                            elements,
                             GenericFunctions.jsonCode(value.type()),
-                            casts.zoneFor(value.type())),
-                    json);
+                            casts.zoneFor(value.type()));
+            return GenericFunctions.typed(binding.generic.withNumbers(text, value), json);
         } else if (name.equals("array_agg")) {
             return value.kind() == Kind.ARRAY && !modifiers.isDistinct() ? matrix(Matrices.row(value)) : array(value);
         }

@@ -4,6 +4,7 @@ import static io.millrace.optimizer.logical.Lists.append;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Scalars.readsOnly;
 
+import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Comparisons;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Source;
@@ -126,7 +127,10 @@ final class AsofJoin {
             throw Invalid.unsupported(
                     "An ASOF JOIN on a value of type " + pair.get(0).type(), "Convert it to text or a number.");
         }
-        if (pair.get(0).kind() == Kind.TEXT) {
+        if (pair.get(0).kind().isFloat()) {
+            binding.casts.note(PlanCorrection.ASOF_NAN);
+            pair = map(pair, each -> Value.kernel("floatSortKey", Type.INT8, each));
+        } else if (pair.get(0).kind() == Kind.TEXT) {
             pair = map(pair, binding.casts.collations().keys(List.of(ofLeft, ofRight), !isKey));
         }
         (isKey ? keys : inequalities).add(new Comparison(untimed(pair.get(0)), symbol, untimed(pair.get(1))));

@@ -30,6 +30,7 @@ import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.GenericFunctions;
 import io.millrace.planner.postgres.value.Invalid;
+import io.millrace.planner.postgres.value.NumericScales;
 import io.millrace.planner.postgres.value.Obstacles;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Overload;
@@ -102,7 +103,7 @@ final class Binding {
     }
 
     Binding(Catalog catalog, ZoneId zone, Function<Span, Place> places) {
-        this(catalog, settingsOf(catalog, zone), places, null, null, null);
+        this(catalog, settingsOf(catalog, zone), places, null, null, null, new NumericScales());
     }
 
     private static ViewSettings settingsOf(Catalog catalog, ZoneId zone) {
@@ -116,7 +117,8 @@ final class Binding {
             Function<Span, Place> places,
             @Nullable ReadInputs inputs,
             @Nullable Binding caller,
-            @Nullable SqlFunction function) {
+            @Nullable SqlFunction function,
+            NumericScales scales) {
         this.settings = settings;
         this.readMarkers = caller == null ? new HashSet<>() : caller.readMarkers;
         this.inlineCalls = caller == null ? new HashMap<>() : caller.inlineCalls;
@@ -132,7 +134,9 @@ final class Binding {
                 function == null || function.schemas().isEmpty()
                         ? catalog.types()
                         : catalog.types().withSearchPath(function.schemas()),
-                catalog::noteCorrection);
+                catalog::noteCorrection,
+                scales,
+                inputs != null);
         this.operators = new Operators(casts, inputs != null);
         this.generic = new GenericFunctions(casts, operators);
     }
@@ -148,7 +152,7 @@ final class Binding {
         Column placeholder = context.column("$subquery", subquery.type());
         subqueries.put(placeholder.id(), new Deferred(subquery, binder));
         if (subquery instanceof Rows.Scalar scalar) {
-            casts.differences().passed(Value.of(scalar.value().reference()), placeholder);
+            casts.scales().passed(Value.of(scalar.value().reference()), placeholder);
         }
         return Value.of(placeholder.reference());
     }
@@ -223,7 +227,14 @@ final class Binding {
     }
 
     static Binding forRead(Catalog catalog, ReadInputs inputs) {
-        return new Binding(catalog, settingsOf(catalog, catalog.zone()), span -> cause -> cause, inputs, null, null);
+        return new Binding(
+                catalog,
+                settingsOf(catalog, catalog.zone()),
+                span -> cause -> cause,
+                inputs,
+                null,
+                null,
+                new NumericScales());
     }
 
     /** For the query of a plain view. Within a read, it has the time zone that it has in a pipeline. */
@@ -235,22 +246,22 @@ final class Binding {
                 places,
                 inputs == null ? null : inputs.ofView(),
                 null,
-                null);
+                null,
+                casts.scales());
         own.obstacles = obstacles;
         return own;
     }
 
     /** For the body of a function. Its text is another statement's, so the errors of the optimizer are shown at the call. */
     Binding forBody(SqlFunction function, Span call) {
-        Binding body = new Binding(
+        return new Binding(
                 catalog,
                 settings,
                 span -> places.apply(call),
                 inputs == null ? null : inputs.withoutArguments(),
                 this,
-                function);
-        body.casts.differences().reportTo(casts.differences(), call);
-        return body;
+                function,
+                casts.scales());
     }
 
     /** The catalog's name for one in the body of a function; the written one if it does not exist. */

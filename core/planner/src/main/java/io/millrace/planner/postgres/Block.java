@@ -105,11 +105,11 @@ record Block(LogicalNode rows, List<Field> columns, List<Order> order, LostOrder
                 .withValues(zip(values(), other.columns(), Value::in));
     }
 
-    /** Lets the differences from PostgreSQL in its values be found where another query uses their columns. */
+    /** Tells which columns of another query have numbers of varying scale. */
     void passTo(Binding binding, Relation other) {
         for (int i = 0; i < columns.size(); i++) {
             binding.casts
-                    .differences()
+                    .scales()
                     .passed(columns.get(i).value(), other.columns().get(i));
         }
     }

@@ -5,12 +5,9 @@ import static io.millrace.optimizer.logical.Lists.zip;
 import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.planner.postgres.catalog.LostOrder;
-import io.millrace.planner.postgres.syntax.Span;
-import io.millrace.planner.postgres.value.Difference;
 import io.millrace.planner.postgres.value.FlinkText;
 import io.millrace.planner.postgres.value.Literals;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.flink.table.types.logical.RowType;
 
@@ -21,16 +18,9 @@ import org.apache.flink.table.types.logical.RowType;
  * @param order its ORDER BY, whose columns need not be selected
  * @param shownBy that order as the option {@code default-order} of a served table; empty for none
  * @param written the columns to which an INSERT gives a value
- * @param differences from PostgreSQL that it is likely to meet, with their places
  */
 public record BoundQuery(
-        Relation rows,
-        RowType type,
-        List<SortKey> order,
-        String shownBy,
-        LostOrder lostOrder,
-        List<String> written,
-        Map<Difference, Span> differences) {
+        Relation rows, RowType type, List<SortKey> order, String shownBy, LostOrder lostOrder, List<String> written) {
     static BoundQuery of(Binding binding, Block given, List<String> written) {
         Block block = (given.columns().isEmpty()
                         ? given.withColumns(List.of(new Field("none", Literals.integer(1))))
@@ -49,7 +39,6 @@ public record BoundQuery(
                 new Rows(binding, block.rows()).order(block.order()),
                 shownBy,
                 block.lostOrder(),
-                written,
-                binding.casts.differences().found());
+                written);
     }
 }

@@ -102,10 +102,9 @@ final class ExpressionBinder {
 
     private Value bound(Expr expr) {
         return Invalid.at(expr.at(), () -> {
-            casts.differences().enter(expr.at());
             Value key = groupKey(expr);
             Value value = key != null ? key : value(expr);
-            casts.differences().leave();
+
             Groups grouping = scope.grouping();
             if (grouping != null && expr instanceof Expr.Name) {
                 value = grouping.outerColumn(value);
@@ -558,7 +557,7 @@ final class ExpressionBinder {
         Value result = binding.javaFunction(call.name()).isEmpty()
                 ? aggregates.call(call.name(), arguments)
                 : aggregates.java(binding.javaCall(call.name(), arguments));
-        casts.differences().aggregated(call.name(), arguments, result);
+        casts.scales().aggregated(call.name(), arguments, result);
         return modifiers.isWithinGroup() ? result : Collations.derived(result, arguments);
     }
 
@@ -584,7 +583,7 @@ final class ExpressionBinder {
         }
         List<Value> arguments = operands.bind(call.arguments());
         Value result = windows.call(call.name(), arguments);
-        casts.differences().aggregated(call.name(), arguments, result);
+        casts.scales().aggregated(call.name(), arguments, result);
         return result;
     }
 }

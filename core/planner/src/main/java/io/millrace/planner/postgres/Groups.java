@@ -97,7 +97,7 @@ final class Groups implements Aggregates.Placement {
             Column output =
                     context.column(column.name(), grouped.expression().type().copy(grouped.isNullable() || !isInAll));
             Value key = grouped.in(output);
-            binding.casts.differences().passed(column.value(), output);
+            binding.casts.scales().passed(column.value(), output);
             if (!column.value().type().hasSpellings() || grouped.equals(column.value())) {
                 return new Key(grouped.expression(), output, key);
             }

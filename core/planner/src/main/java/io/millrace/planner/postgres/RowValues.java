@@ -80,6 +80,7 @@ final class RowValues {
         }
         return makesJson
                 ? GenericFunctions.typed(json(expr), Type.of(function.contains("jsonb") ? Kind.JSONB : Kind.JSON))
+                        .from(Value.Origin.ROW, List.of())
                 : presence(expr);
     }
 
@@ -114,14 +115,7 @@ final class RowValues {
 
     /** A text that is the same exactly for equal rows. */
     Value identity(Expr expr) {
-        return text(new Row(
-                Field.mapped(
-                        fields(expr, this::identity),
-                        value -> value.type().hasSpellings()
-                                        || value.type().scalar().kind().isFloat()
-                                ? casts.groupable(value)
-                                : value),
-                marker(expr)));
+        return text(new Row(Field.mapped(fields(expr, this::identity), casts::withOneText), marker(expr)));
     }
 
     private Value text(Row row) {

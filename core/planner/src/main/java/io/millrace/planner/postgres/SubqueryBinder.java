@@ -79,9 +79,7 @@ final class SubqueryBinder {
 
     Rows.Subquery scalar(Block block) {
         Relation query = block.project(context);
-        binding.casts
-                .differences()
-                .passed(block.values().get(0), query.columns().get(0));
+        binding.casts.scales().passed(block.values().get(0), query.columns().get(0));
         return new Rows.Scalar(query.node(), query.columns().get(0), UnaryOperator.identity());
     }
 

@@ -13,11 +13,11 @@ import io.millrace.planner.postgres.syntax.SequenceOptions;
 import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.TableDefinition;
 import io.millrace.planner.postgres.syntax.Token;
-import io.millrace.planner.postgres.value.UserTypes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,7 +37,7 @@ public final class FileSchema {
     private final List<SqlStatement> statements = new ArrayList<>();
     private final Map<String, Table> tables = new LinkedHashMap<>();
     private final Map<String, SequenceOptions> sequences = new LinkedHashMap<>();
-    private final Map<SqlWarning, Notice> warnings = new LinkedHashMap<>();
+    private final Set<SqlWarning> warnings = new LinkedHashSet<>();
     private final Set<String> altered = new HashSet<>();
     private SearchPath path = SearchPath.DEFAULT;
     private boolean altersOthers;
@@ -83,12 +83,8 @@ public final class FileSchema {
         return List.copyOf(indexes);
     }
 
-    /** @param types those of the project */
-    public List<SqlWarning> warnings(UserTypes types) {
-        return warnings.entrySet().stream()
-                .filter(warning -> types.collations().holds(warning.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+    public List<SqlWarning> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** Whether a later statement of the file changes this table. */
@@ -322,14 +318,10 @@ public final class FileSchema {
     }
 
     private void warn(SqlStatement statement, List<Notice> notices) {
-        notices.forEach(notice -> warnings.put(
-                new SqlWarning(
-                        SqlWarning.Kind.IGNORED_CLAUSE,
-                        statement
-                                .source()
-                                .position(notice.at().start(), notice.at().end()),
-                        notice.message(),
-                        notice.hint()),
-                notice));
+        notices.forEach(notice -> warnings.add(new SqlWarning(
+                SqlWarning.Kind.IGNORED_CLAUSE,
+                statement.source().position(notice.at().start(), notice.at().end()),
+                notice.message(),
+                notice.hint())));
     }
 }

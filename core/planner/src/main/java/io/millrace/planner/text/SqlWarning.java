@@ -39,7 +39,7 @@ public record SqlWarning(
         REPEATED_EVENTS,
         /** A clause that has no effect where it stands. */
         IGNORED_CLAUSE,
-        /** A query in PostgreSQL's dialect is likely to meet one of the listed differences from PostgreSQL. */
+        /** Only in plans that earlier releases stored, whose rows can differ from PostgreSQL's. */
         DIFFERENCE,
         /** State that grows with the input and has no time to live. */
         UNBOUNDED_STATE;

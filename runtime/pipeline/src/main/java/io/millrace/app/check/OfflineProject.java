@@ -392,7 +392,7 @@ public final class OfflineProject {
             new ProjectIndexes(catalog).warnings(served).forEach(this::addWarning);
             catalog.files().stream()
                     .flatMap(file -> file.schema().stream())
-                    .flatMap(schema -> schema.warnings(catalog.forReads().types()).stream())
+                    .flatMap(schema -> schema.warnings().stream())
                     .forEach(this::addWarning);
         }
     }
@@ -503,7 +503,6 @@ public final class OfflineProject {
                             .filter(error -> unchecked.contains(view.position()))
                             .ifPresent(error -> addError(error, name.position())));
         }
-        views.forEach(view -> session.differencesOf(view).forEach(this::addWarning));
     }
 
     /** Returns the error in the definition of a view, if it has one. */

@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What the definitions of a project's editable tables can refer to: its types, functions and sequences. Immutable. */
-public record ProjectSchema(ProjectCatalog catalog, RowBinder binder, Map<String, Sequence> sequences) {
+/** What the definitions of a project's editable tables can refer to: its types, functions, sequences and each other. Immutable. */
+public record ProjectSchema(
+        ProjectCatalog catalog, RowBinder binder, Map<String, Sequence> sequences, ProjectReferences references) {
     /** @param file the one that defines it */
     public record Sequence(SequenceOptions options, ProjectFile file) {}
 
@@ -49,7 +50,10 @@ public record ProjectSchema(ProjectCatalog catalog, RowBinder binder, Map<String
                         .ifPresent(schema -> schema.sequences()
                                 .forEach((name, options) -> sequences.putIfAbsent(name, new Sequence(options, file)))));
         return new ProjectSchema(
-                catalog, new RowBinder(TypeStatements.of(catalog.definitions()), functions), sequences);
+                catalog,
+                new RowBinder(TypeStatements.of(catalog.definitions()), functions),
+                sequences,
+                new ProjectReferences(catalog));
     }
 
     /** It changes whenever the rules of a table may. */

@@ -9,7 +9,6 @@ import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.ColumnDefinition;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Refusal;
-import io.millrace.planner.postgres.syntax.SchemaParser;
 import io.millrace.planner.postgres.syntax.TableConstraint;
 import io.millrace.planner.postgres.syntax.TableDefinition;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
@@ -34,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -57,7 +55,7 @@ public final class TableCompiler {
     private final List<TableRules.Column> columns = new ArrayList<>();
     private final List<TableRules.Check> checks = new ArrayList<>();
     private final List<TableRules.Unique> uniques = new ArrayList<>();
-    private final Set<String> referenced = new TreeSet<>();
+    private final List<TableRules.ForeignKey> foreignKeys = new ArrayList<>();
     private String keyName;
 
     public TableCompiler(ProjectSchema project, TableDescriptor table) {
@@ -82,7 +80,7 @@ public final class TableCompiler {
         return new TableRules(
                 table,
                 compiler.columns,
-                new TableRules.Constraints(compiler.keyName, compiler.checks, compiler.uniques, compiler.referenced),
+                new TableRules.Constraints(compiler.keyName, compiler.checks, compiler.uniques, compiler.foreignKeys),
                 new ShapeCompiler(project.binder(), table));
     }
 
@@ -239,18 +237,35 @@ public final class TableCompiler {
                 }
             }
             case UNIQUE, UNIQUE_NULLS_NOT_DISTINCT -> addUnique(constraint);
-            case FOREIGN_KEY ->
-                referenced.add(SchemaParser.nameIn(constraint.target().sql()));
+            case FOREIGN_KEY -> {
+                if (constraint.reference().isEnforced()) {
+                    addForeignKey(constraint);
+                }
+            }
         }
+    }
+
+    private void addForeignKey(TableConstraint key) {
+        project.references().requireFit(table.name(), key);
+        List<Integer> positions = key.columns().stream()
+                .map(row.stream().map(RowBinder.Input::name).toList()::indexOf)
+                .toList();
+        if (positions.contains(-1)) {
+            throw key.at().error("A foreign key on a computed column cannot be enforced", "Add NOT ENFORCED.");
+        }
+        foreignKeys.add(new TableRules.ForeignKey(
+                key.name(),
+                positions,
+                project.references().parentOf(table.name(), key),
+                key.reference(),
+                key.isValid()));
     }
 
     @SuppressWarnings("NullAway") // it cannot see in a class file that the result of the function is nullable
     private void addUnique(TableConstraint constraint) {
-        List<CompiledFormula> keys = constraint.keys().stream()
-                .map(key ->
-                        project.binder().types().collations().applies(key.collation()) ? key : key.withoutCollation())
-                .map(key -> immutable(key, null))
-                .toList();
+        List<CompiledFormula> keys =
+                constraint.keys().stream().map(key -> immutable(key, null)).toList();
+
         CompiledFormula condition =
                 constraint.condition().isEmpty() ? null : immutable(constraint.condition(), BOOLEAN);
         uniques.add(new TableRules.Unique(

@@ -177,6 +177,11 @@ public final class Service implements PipelineControl, AutoCloseable {
             }
 
             @Override
+            public List<String> referencing(String table) {
+                return requireStarted().factory().editable().referencing(table);
+            }
+
+            @Override
             public void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled) {
                 requireStarted()
                         .factory()

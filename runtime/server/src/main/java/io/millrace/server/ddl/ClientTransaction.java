@@ -135,6 +135,11 @@ final class ClientTransaction implements DdlTransaction {
     }
 
     @Override
+    public List<String> referencing(String table) {
+        return project().schema().references().referencing(table);
+    }
+
+    @Override
     public DraftSequences sequences() {
         return new DraftSequences(project().schema(), factory.editable().sequences(), draft.sequences);
     }

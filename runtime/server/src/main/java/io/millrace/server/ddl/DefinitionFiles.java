@@ -1,6 +1,7 @@
 package io.millrace.server.ddl;
 
 import io.millrace.app.pipeline.Serving;
+import io.millrace.app.rules.ProjectReferences;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.Topics;
@@ -15,6 +16,7 @@ import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.SchemaStatement;
+import io.millrace.planner.postgres.syntax.TableConstraint;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlDialect;
@@ -44,6 +46,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -260,7 +263,7 @@ final class DefinitionFiles {
             FileChanges.readable(file)
                     .schema()
                     .orElseThrow()
-                    .warnings(next.forReads().types())
+                    .warnings()
                     .forEach(warning -> notices.add(warning.message() + ". " + warning.hint()));
             created = Objects.requireNonNull(find(next, ddl.kind(), ddl.name()));
             if (Objects.requireNonNull(file.script()).statements().stream().anyMatch(SqlStatement::isPythonFunction)) {
@@ -306,7 +309,12 @@ final class DefinitionFiles {
         if (replaced != null && ddl.kind() == ClientDdl.Kind.FUNCTION) {
             new TableAlteration(factory, files, client).followDefinitions(catalog);
         }
-        return new ProjectEdits.Defined(ddl.name(), notices);
+        Set<String> keys = TableDdl.isAlterable(created)
+                ? ProjectReferences.enforced(TableDdl.parse(created))
+                        .map(TableConstraint::name)
+                        .collect(Collectors.toSet())
+                : Set.of();
+        return new ProjectEdits.Defined(ddl.name(), notices, keys);
     }
 
     private void noteView(Definition created, PlannedScript planned) {
@@ -451,7 +459,16 @@ final class DefinitionFiles {
                         .noneMatch(each -> each.file().equals(use.statement().file())))
                 .forEach(use -> users.add(
                         use.statement().definedName().orElse(use.position().toString())));
-        if (!users.isEmpty()) {
+        List<String> children = new ArrayList<>(
+                definition.isEditable() ? new ProjectReferences(catalog).referencing(nameOf(definition)) : List.of());
+        dropped.forEach(each -> children.remove(nameOf(each)));
+        if (!children.isEmpty()) {
+            throw new SqlFailure(
+                    SqlState.HAS_DEPENDENTS,
+                    "cannot " + verb + " table \"" + nameOf(definition) + "\" because a foreign key of "
+                            + String.join(", ", children) + " refers to it",
+                    "Drop that foreign key or its table first. CASCADE does not do that.");
+        } else if (!users.isEmpty()) {
             throw new SqlFailure(
                     SqlState.HAS_DEPENDENTS,
                     "cannot " + verb + " " + (isType ? "type" : kind.noun()) + " \"" + nameOf(definition)

@@ -2,6 +2,7 @@ package io.millrace.server.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.app.rules.ProjectReferences;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectCatalog;
@@ -9,8 +10,10 @@ import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.ColumnDefinition;
 import io.millrace.planner.postgres.syntax.Notice;
+import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.SchemaStatement;
 import io.millrace.planner.postgres.syntax.SequenceOptions;
+import io.millrace.planner.postgres.syntax.TableConstraint;
 import io.millrace.planner.postgres.syntax.TableDefinition;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.FileSchema;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -45,6 +49,7 @@ final class TableDdl {
     private final SequenceFiles sequences;
 
     private final List<String> warnings = new ArrayList<>();
+    private final Set<String> newKeys = new TreeSet<>();
 
     TableDdl(
             ProjectPipelineFactory factory,
@@ -62,9 +67,7 @@ final class TableDdl {
 
     /** @param text the statement, without comments */
     ProjectEdits.Defined run(SchemaStatement statement, String text) throws IOException {
-        statement.notices().stream()
-                .filter(project.binder().types().collations()::holds)
-                .forEach(this::warn);
+        statement.notices().forEach(this::warn);
         String name = "project";
         if (statement instanceof SchemaStatement.AlterTable alter) {
             name = resolve(alter.table(), each -> find(project.catalog(), each) != null);
@@ -104,7 +107,7 @@ final class TableDdl {
                     .filter(each -> exists(each, drop.isConditional()))
                     .toList());
         }
-        return new ProjectEdits.Defined(name, warnings);
+        return new ProjectEdits.Defined(name, warnings, newKeys);
     }
 
     private void warn(Notice notice) {
@@ -152,6 +155,7 @@ final class TableDdl {
         ClientTransaction.lock(client, name);
         files.requireUnchanged(own);
         TableDefinition altered = parse(table);
+        List<TableConstraint> before = altered.constraints();
         Map<String, String> columns = altered.alter(change);
         altered.ensureKey();
         // A file with anything that the definition alone would lose gets the statement appended, as a migration.
@@ -168,6 +172,19 @@ final class TableDdl {
         }
         definitions.requireReadersFit(next, now, client);
         ProjectSchema schema = ProjectSchema.of(next);
+        try {
+            schema.references().requireFit(name);
+        } catch (Refusal e) {
+            throw new SqlFailure(
+                    SqlState.HAS_DEPENDENTS,
+                    String.valueOf(e.getMessage()),
+                    "Drop that foreign key first, and add it again afterwards.");
+        }
+        boolean converts = altered.columns().stream()
+                .anyMatch(column -> !column.conversion().isEmpty());
+        ProjectReferences.enforced(altered)
+                .filter(key -> converts || !before.contains(key))
+                .forEach(key -> newKeys.add(key.name()));
         files.write(file);
         new TableAlteration(factory, files, client).apply(altered, schema, now);
         indexes.followColumns(name, columns);

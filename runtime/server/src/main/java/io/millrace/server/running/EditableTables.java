@@ -2,6 +2,7 @@ package io.millrace.server.running;
 
 import io.millrace.app.edit.StoredSequences;
 import io.millrace.app.pipeline.Serving;
+import io.millrace.app.rules.ProjectReferences;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.app.rules.TableCompiler;
 import io.millrace.data.MillraceException;
@@ -67,6 +68,7 @@ public final class EditableTables implements AutoCloseable {
 
     private final Map<String, TableWriter> writers = new ConcurrentHashMap<>();
     private final Map<String, RuntimeException> problems = new ConcurrentHashMap<>();
+    private volatile @Nullable ProjectReferences references;
     private volatile boolean isActive;
     private volatile @Nullable String unreported;
     private @Nullable ProjectCatalog catalog;
@@ -108,6 +110,7 @@ public final class EditableTables implements AutoCloseable {
             catalog = newest;
             wanted = newest.editableTables();
             schema = ProjectSchema.of(newest);
+            references = schema.references();
             sequences.define(schema, true);
         }
         for (Definition table : wanted) {
@@ -317,6 +320,12 @@ public final class EditableTables implements AutoCloseable {
         return pipeline.statements().isEmpty()
                 ? pipeline.file().source().equals(table.file())
                 : catalog.editableReadBy(pipeline).contains(table.create());
+    }
+
+    /** The tables with an enforced foreign key to one. Does not block. */
+    public List<String> referencing(String table) {
+        ProjectReferences known = references;
+        return known == null ? List.of() : known.referencing(table);
     }
 
     /** The writer of a table. While its new definition has a problem, it writes with the old one. */

@@ -69,7 +69,7 @@ public final class ChangeBuilder {
                     }
                 }
                 rules.complete(row, environment);
-                changes.insert(row, environment);
+                changes.replace(key, row, environment);
             }
         }
     }

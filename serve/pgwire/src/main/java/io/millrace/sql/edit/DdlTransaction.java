@@ -20,6 +20,9 @@ public interface DdlTransaction extends AutoCloseable {
     /** See {@link ProjectEdits#table}. */
     ProjectEdits.EditableTable table(String name);
 
+    /** See {@link ProjectEdits#referencing}. */
+    List<String> referencing(String table);
+
     Sequences sequences();
 
     /** One version, as {@link ProjectRelations#pinned} returns it. */

@@ -252,6 +252,17 @@ public final class PendingWrites {
         return true;
     }
 
+    /** Locks values that foreign keys refer to: against their removal, or for it. */
+    void lockReferenced(String table, Collection<String> values, boolean removes, Runnable whileWaiting) {
+        RowLocks.Kind kind = removes ? RowLocks.Kind.REFERENCED : RowLocks.Kind.REFERENCE;
+        lock(values.stream().map(value -> new RowLocks.Key(kind, table, value)).toList(), whileWaiting);
+    }
+
+    /** Has a rollback to any earlier position run something. */
+    void onRollback(Runnable action) {
+        undo.add(action);
+    }
+
     /** Returns whether the session had it. */
     public boolean unlockAdvisory(String name) {
         RowLocks.Key key = new RowLocks.Key(RowLocks.Kind.ADVISORY, "", name);

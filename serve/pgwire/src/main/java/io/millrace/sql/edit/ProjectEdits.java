@@ -24,6 +24,11 @@ public interface ProjectEdits {
      */
     void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled);
 
+    /** The editable tables with an enforced foreign key to one. */
+    default List<String> referencing(String table) {
+        return List.of();
+    }
+
     /** Returns when no power failure takes the commits so far. Concurrent calls share one flush. */
     default void sync() {}
 
@@ -63,7 +68,12 @@ public interface ProjectEdits {
         return false;
     }
 
-    record Defined(String name, List<String> warnings) {}
+    /** @param newKeys the names of the foreign keys that the table of that name has got, which its rows have to meet */
+    record Defined(String name, List<String> warnings, Set<String> newKeys) {
+        public Defined(String name, List<String> warnings) {
+            this(name, warnings, Set.of());
+        }
+    }
 
     /** The session that has sent DDL. */
     interface DdlClient {

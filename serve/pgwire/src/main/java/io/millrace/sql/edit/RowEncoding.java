@@ -194,6 +194,29 @@ public final class RowEncoding {
                 : TextValues.read(value.asText(), type, ZoneOffset.UTC);
     }
 
+    /** A value of another table's column, assigned to this one. */
+    @Nullable
+    Object convert(@Nullable Object value, int index) {
+        return decode(parsed(value), types.get(index));
+    }
+
+    /** A value of another table's column as one of this column; null if that has no equal value. */
+    @Nullable
+    Object adopt(Object value, int index) {
+        try {
+            JsonNode given = parsed(value);
+            Object own = fit(decode(given, types.get(index)), index);
+            return !given.isNumber() || compare(given, parsed(own)) == 0 ? own : null;
+        } catch (SqlFailure e) {
+            return null;
+        }
+    }
+
+    /** A value as a reader of its stored JSON gets it. */
+    static JsonNode parsed(@Nullable Object value) {
+        return ExactJson.tree(ExactJson.bytes(JsonValues.write(value)));
+    }
+
     private JsonNode encode(@Nullable Object value, int index) {
         return JsonValues.write(fit(value, index));
     }

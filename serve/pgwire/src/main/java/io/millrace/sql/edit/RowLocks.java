@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The rows and tables that open transactions have locked, and advisory locks. Readers never ask for them. Thread-safe. */
 public final class RowLocks {
@@ -18,11 +19,19 @@ public final class RowLocks {
     private final Map<Key, Object> owners = new HashMap<>();
     private final Map<Object, Key> awaited = new HashMap<>();
 
-    /** By table, the transactions that write it, and so keep others from locking all of it. */
-    private final Map<String, Set<Object>> writers = new HashMap<>();
+    /** The transactions that share a lock, by the exclusive lock that they keep others from. */
+    private final Map<Key, Set<Object>> sharers = new HashMap<>();
 
     /** @param row the JSON of a row's key, or a unique value; otherwise empty */
     record Key(Kind kind, String table, String row) {
+        /** The lock that excludes this shared one; null if it is not shared. */
+        @Nullable
+        Key exclusive() {
+            return kind == Kind.WRITE
+                    ? new Key(Kind.TABLE, table, row)
+                    : kind == Kind.REFERENCE ? new Key(Kind.REFERENCED, table, row) : null;
+        }
+
         @Override
         public String toString() {
             return kind == Kind.ADVISORY
@@ -38,6 +47,10 @@ public final class RowLocks {
         /** Shared by all that write a table. */
         WRITE,
         TABLE,
+        /** Shared by all that write a row with a foreign key to one value. */
+        REFERENCE,
+        /** For removing that value. */
+        REFERENCED,
         ADVISORY
     }
 
@@ -48,16 +61,15 @@ public final class RowLocks {
     }
 
     private Set<Object> blockers(Object owner, Key key) {
-        Set<Object> others =
-                key.kind == Kind.TABLE ? new HashSet<>(writers.getOrDefault(key.table, Set.of())) : new HashSet<>();
-        Optional.ofNullable(owners.get(key.kind == Kind.WRITE ? new Key(Kind.TABLE, key.table, "") : key))
-                .ifPresent(others::add);
-        if (key.kind == Kind.WRITE
+        Key exclusive = key.exclusive();
+        Set<Object> others = new HashSet<>(sharers.getOrDefault(key, Set.of()));
+        Optional.ofNullable(owners.get(exclusive == null ? key : exclusive)).ifPresent(others::add);
+        if (exclusive != null
                 && others.isEmpty()
-                && !writers.getOrDefault(key.table, Set.of()).contains(owner)) {
-            // A steady stream of writers must not starve a transaction that waits for the whole table.
+                && !sharers.getOrDefault(exclusive, Set.of()).contains(owner)) {
+            // A steady stream of sharers must not starve a transaction that waits for the exclusive lock.
             awaited.forEach((waiter, wanted) -> {
-                if (wanted.kind == Kind.TABLE && wanted.table.equals(key.table)) {
+                if (wanted.equals(exclusive)) {
                     others.add(waiter);
                 }
             });
@@ -71,8 +83,9 @@ public final class RowLocks {
             return Outcome.BUSY;
         }
         awaited.remove(owner);
-        boolean isNew = key.kind == Kind.WRITE
-                ? writers.computeIfAbsent(key.table, table -> new HashSet<>()).add(owner)
+        Key exclusive = key.exclusive();
+        boolean isNew = exclusive != null
+                ? sharers.computeIfAbsent(exclusive, first -> new HashSet<>()).add(owner)
                 : owners.put(key, owner) == null;
         return isNew ? Outcome.TAKEN : Outcome.HELD_ALREADY;
     }
@@ -138,8 +151,9 @@ public final class RowLocks {
 
     synchronized void unlock(Object owner, Collection<Key> keys) {
         for (Key key : keys) {
-            if (key.kind == Kind.WRITE) {
-                writers.computeIfPresent(key.table, (table, all) -> all.remove(owner) && all.isEmpty() ? null : all);
+            Key exclusive = key.exclusive();
+            if (exclusive != null) {
+                sharers.computeIfPresent(exclusive, (same, all) -> all.remove(owner) && all.isEmpty() ? null : all);
             } else {
                 owners.remove(key, owner);
             }

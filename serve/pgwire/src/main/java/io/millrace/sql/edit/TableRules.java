@@ -2,6 +2,7 @@ package io.millrace.sql.edit;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.planner.postgres.syntax.Reference;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.GeneratedKey;
@@ -9,7 +10,6 @@ import io.millrace.sql.text.SqlFailure;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -70,8 +70,16 @@ public final class TableRules {
             boolean isPartial,
             Function<@Nullable Object[], @Nullable List<String>> value) {}
 
-    /** @param referenced the tables of its foreign keys */
-    public record Constraints(String keyName, List<Check> checks, List<Unique> uniques, Set<String> referenced) {}
+    /**
+     * One that is enforced.
+     *
+     * @param columns their positions
+     * @param parent the project's name of the table that it refers to
+     * @param isValid false if rows may have been stored before it applied
+     */
+    public record ForeignKey(String name, List<Integer> columns, String parent, Reference reference, boolean isValid) {}
+
+    public record Constraints(String keyName, List<Check> checks, List<Unique> uniques, List<ForeignKey> foreignKeys) {}
 
     /** @param columns one for each visible column */
     public TableRules(

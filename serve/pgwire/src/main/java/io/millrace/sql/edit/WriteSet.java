@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableMoment;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +28,9 @@ public final class WriteSet {
     private final Map<UniqueValue, Optional<Key>> assumed = new LinkedHashMap<>();
 
     private final Set<Key> examined = new LinkedHashSet<>();
+    /** By the key that an updated row had, the one that it has. */
+    private final Map<Key, Key> successors = new HashMap<>();
+
     private boolean isStale;
     private long characters;
 
@@ -76,6 +81,34 @@ public final class WriteSet {
                 throw value.duplicate();
             }
         }
+    }
+
+    /** Gives a {@linkplain #delete deleted} row its new version. */
+    void replace(Key old, @Nullable Object[] row, RowExpression.Environment environment) {
+        insert(row, environment);
+        successors.put(old, rules.encoding().keyOf(row));
+    }
+
+    /** @param before null for an inserted row, as {@code after} is for a deleted one */
+    @SuppressWarnings("ArrayRecordComponent")
+    record RowChange(
+            @Nullable Object @Nullable [] before, @Nullable Object @Nullable [] after) {}
+
+    /** @param table without these changes */
+    List<RowChange> rowChanges(TableView table) {
+        Map<Key, String> added = new LinkedHashMap<>(inserted);
+        List<RowChange> changes = new ArrayList<>();
+        for (Key key : deleted) {
+            Key successor = successors.get(key);
+            changes.add(new RowChange(
+                    table.row(key), successor == null ? null : decode(requireNonNull(added.remove(successor)))));
+        }
+        added.values().forEach(row -> changes.add(new RowChange(null, decode(row))));
+        return changes;
+    }
+
+    private @Nullable Object[] decode(String row) {
+        return rules.encoding().decode(row.getBytes(StandardCharsets.UTF_8));
     }
 
     boolean inserts(Key key) {

@@ -57,11 +57,20 @@ final class Commands {
     }
 
     private Prepared setConstraints() {
-        tokens.until(Set.of("deferred", "immediate"));
-        boolean defers = tokens.next().is("deferred");
+        List<String> names = new ArrayList<>();
+        if (!tokens.take("all")) {
+            do {
+                List<String> path = tokens.path();
+                names.add(path.get(path.size() - 1));
+            } while (tokens.take(","));
+        }
+        boolean defers = tokens.take("deferred");
+        if (!defers) {
+            tokens.expect("immediate");
+        }
         return Prepared.doing("SET CONSTRAINTS", () -> {
-            if (defers) {
-                session.warn("Constraints are not deferred: they are checked at the end of each statement.");
+            if (session.allowsEdits()) {
+                session.writes("SET CONSTRAINTS").foreignKeys().setDeferred(names, defers);
             }
         });
     }

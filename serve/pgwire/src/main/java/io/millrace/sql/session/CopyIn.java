@@ -114,7 +114,7 @@ public final class CopyIn implements Prepared {
             read = writes.view(rules, writes.read(table));
         } while (!writes.lock(changes, read, table));
         String tag = VERB + " " + changes.inserted().size();
-        writes.pending().add(changes, read, VERB, tag);
+        writes.foreignKeys().add(changes, read, VERB, tag);
         return tag;
     }
 }

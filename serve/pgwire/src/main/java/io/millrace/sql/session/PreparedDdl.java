@@ -117,6 +117,9 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
                     ? e
                     : new SqlFailure(e.state(), String.valueOf(e.getMessage()), e.hint(), verb.offset() + e.offset());
         }
+        if (!defined.newKeys().isEmpty()) {
+            writes.foreignKeys().validate(defined.name(), defined.newKeys());
+        }
         defined.warnings().forEach(session::warn);
         writes.pending().auditDdl(tag, defined.name(), detail);
         if (renames) {

@@ -149,7 +149,11 @@ final class PreparedWrite implements Prepared {
                                 arguments,
                                 tag)
                         : Rows.done(tag);
-                writes.pending().add(changes, view, syntax.verb(), tag);
+                if (syntax.verb().equals("TRUNCATE")) { // it empties the tables that refer to this one too
+                    writes.pending().add(changes, view, syntax.verb(), tag);
+                } else {
+                    writes.foreignKeys().add(changes, view, syntax.verb(), tag);
+                }
                 return result;
             }
         }

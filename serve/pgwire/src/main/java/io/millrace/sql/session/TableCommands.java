@@ -1,8 +1,9 @@
 package io.millrace.sql.session;
 
 import io.millrace.base.privileges.Privilege;
-import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.SqlTables;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import java.util.ArrayList;
@@ -87,7 +88,10 @@ final class TableCommands {
         boolean restarts = !in.take("continue", "identity") && in.take("restart", "identity");
         boolean cascades = !in.take("restrict") && in.take("cascade");
         return Prepared.doing("TRUNCATE TABLE", () -> {
-            List<String> tables = new ArrayList<>(named);
+            List<String> tables = new ArrayList<>();
+            named.forEach(name -> tables.add(writes.table("TRUNCATE", name, Privilege.TRUNCATE)
+                    .descriptor()
+                    .name()));
             for (int i = 0; i < tables.size(); i++) {
                 String table = writes.table("TRUNCATE", tables.get(i), Privilege.TRUNCATE)
                         .descriptor()
@@ -101,23 +105,19 @@ final class TableCommands {
                 if (restarts) {
                     writes.pending().beginDdl().restartSequences(table);
                 }
-                for (String other : cascades ? referencing(table) : List.<String>of()) {
-                    if (!tables.contains(other)) {
+                for (String other : writes.referencing(table)) {
+                    if (!tables.contains(other) && !cascades) {
+                        throw new SqlFailure(
+                                SqlState.NOT_SUPPORTED,
+                                "cannot truncate \"" + table + "\", because a foreign key of \"" + other
+                                        + "\" refers to it",
+                                "Truncate both tables in one statement, or add CASCADE.");
+                    } else if (!tables.contains(other)) {
                         tables.add(other);
                         session.warn("TRUNCATE cascades to table " + other + ".");
                     }
                 }
             }
         });
-    }
-
-    private List<String> referencing(String table) {
-
-        return session.tables()
-                .descriptors()
-                .map(TableDescriptor::name)
-                .filter(name -> writes.isEditable(name)
-                        && writes.table(name).rules().constraints().referenced().contains(table))
-                .toList();
     }
 }

@@ -7,8 +7,10 @@ import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.edit.DdlTransaction;
 import io.millrace.sql.edit.Editor;
+import io.millrace.sql.edit.ForeignKeys;
 import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.edit.RowLocks;
 import io.millrace.sql.edit.Sequences;
 import io.millrace.sql.edit.TableRules;
@@ -29,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A session's access to editable tables: its rights, its isolation from other writers, and what it has not committed yet. */
-final class Writes {
+final class Writes implements ForeignKeys.Tables {
 
     private static final int MAX_SHAPES = 200;
     private static final int MAX_SHAPE_TOKENS = 2_000;
@@ -37,6 +39,7 @@ final class Writes {
     private final Session session;
     private final Editor editor;
     private final PendingWrites pending;
+    private final ForeignKeys foreignKeys;
 
     /** By name, the tables that a serializable transaction has read, at the moment that it reads. */
     private final Map<String, TableMoment> read = new HashMap<>();
@@ -50,6 +53,11 @@ final class Writes {
         this.session = session;
         this.editor = editor;
         this.pending = new PendingWrites(editor, locks);
+        this.foreignKeys = new ForeignKeys(pending, this);
+    }
+
+    ForeignKeys foreignKeys() {
+        return foreignKeys;
     }
 
     Editor editor() {
@@ -72,12 +80,25 @@ final class Writes {
     }
 
     /** An editable table as the transaction has defined it. */
-    ProjectEdits.EditableTable table(String name) {
+    @Override
+    public ProjectEdits.EditableTable table(String name) {
         DdlTransaction ddl = pending.ddl();
         return ddl == null ? editor.project().table(name) : ddl.table(name);
     }
 
-    boolean isEditable(String name) {
+    @Override
+    public List<String> referencing(String table) {
+        DdlTransaction ddl = pending.ddl();
+        return ddl == null ? editor.project().referencing(table) : ddl.referencing(table);
+    }
+
+    @Override
+    public RowExpression.Environment environment() {
+        return session.functions();
+    }
+
+    @Override
+    public boolean isEditable(String name) {
         try {
             var unused = table(name);
             return true;
@@ -167,7 +188,8 @@ final class Writes {
         return isOutdated;
     }
 
-    Runnable waiting() {
+    @Override
+    public Runnable waiting() {
         AtomicLong sinceNanos = new AtomicLong();
         return () -> {
             session.cancellation().checkWaiting();
@@ -191,6 +213,12 @@ final class Writes {
     }
 
     void commit() {
+        try {
+            foreignKeys.finish();
+        } catch (RuntimeException e) {
+            rollBack();
+            throw e;
+        }
         try (DdlTransaction ddl = pending.commit(
                 () -> read.forEach(this::requireUnchanged),
                 session::checkCanceled,

@@ -1,7 +1,9 @@
 package io.millrace.plan.postgres.collation;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A string type with a collation, which kernels get by its {@link #code}. Thread-safe. */
@@ -13,6 +15,8 @@ public final class CollatedType {
     private static final int MAX_CACHED = 1_000;
 
     private static final Map<String, CollatedType> CACHE = new ConcurrentHashMap<>();
+
+    private static final Pattern WORD = Pattern.compile("[\\p{IsAlphabetic}\\p{IsDigit}]+");
 
     private final String base;
     private final Collation collation;
@@ -62,15 +66,28 @@ public final class CollatedType {
     }
 
     public String upper(String text) {
-        return icu == null ? withAsciiCase(text, true, true) : icu.upper(text);
+        return icu != null
+                ? icu.upper(text)
+                : isAscii() ? withAsciiCase(text, true, true) : text.toUpperCase(Locale.ROOT);
     }
 
     public String lower(String text) {
-        return icu == null ? withAsciiCase(text, false, false) : icu.lower(text);
+        return icu != null
+                ? icu.lower(text)
+                : isAscii() ? withAsciiCase(text, false, false) : text.toLowerCase(Locale.ROOT);
     }
 
     public String initcap(String text) {
-        return icu == null ? withAsciiCase(text, true, false) : icu.title(text);
+        if (icu != null) {
+            return icu.title(text);
+        }
+        return isAscii()
+                ? withAsciiCase(text, true, false)
+                : WORD.matcher(text).replaceAll(word -> IcuCollators.titleOfWord(word.group()));
+    }
+
+    private boolean isAscii() {
+        return collation.provider() == Collation.Provider.ASCII;
     }
 
     private static String withAsciiCase(String text, boolean startsUpper, boolean continuesUpper) {

@@ -19,6 +19,8 @@ public record Collation(Provider provider, String locale, boolean isDeterministi
     public static final Collation CODE_POINT = new Collation(Provider.CODE_POINT, "", true, "");
 
     public static final Collation C = new Collation(Provider.ASCII, "", true, "");
+    public static final Collation UNICODE = new Collation(Provider.UNICODE, "", true, "");
+
     public static final String DEFAULT_NAME = "default";
 
     private static final String ICU_SUFFIX = "-x-icu";
@@ -31,6 +33,8 @@ public record Collation(Provider provider, String locale, boolean isDeterministi
         ASCII,
         /** By code point, with Unicode's simple case mappings. */
         CODE_POINT,
+        /** By code point, with Unicode's full case mappings. */
+        UNICODE,
         /** A locale of the C library, which ICU's rules for its language stand in for. The case mappings are the simple ones. */
         LIBC,
         ICU
@@ -62,6 +66,8 @@ public record Collation(Provider provider, String locale, boolean isDeterministi
             return Optional.of(C);
         } else if (name.equals("pg_c_utf8") || name.matches("C\\.(utf8|UTF-8)")) {
             return Optional.of(CODE_POINT);
+        } else if (name.equals("pg_unicode_fast")) {
+            return Optional.of(UNICODE);
         } else if (name.equals("unicode")) {
             return Optional.of(icu(ROOT, true, ""));
         }
@@ -75,10 +81,10 @@ public record Collation(Provider provider, String locale, boolean isDeterministi
         return named.filter(found -> IcuCollators.locales().contains(found.locale));
     }
 
-    /** All that {@link #predefined} gives. It loads ICU only after the first two. */
+    /** All that {@link #predefined} gives. It loads ICU only after the first three. */
     public static Stream<Collation> allPredefined() {
         return Stream.concat(
-                Stream.of(C, CODE_POINT),
+                Stream.of(C, CODE_POINT, UNICODE),
                 Stream.of(Provider.ICU, Provider.LIBC)
                         .flatMap(provider -> IcuCollators.locales().stream()
                                 .map(locale -> new Collation(provider, locale, true, ""))));
@@ -98,7 +104,7 @@ public record Collation(Provider provider, String locale, boolean isDeterministi
     }
 
     public boolean isCodePointOrder() {
-        return provider == Provider.ASCII || provider == Provider.CODE_POINT;
+        return provider == Provider.ASCII || provider == Provider.CODE_POINT || provider == Provider.UNICODE;
     }
 
     /** Whether {@code upper} and {@code lower} map each character by itself, in the same way for all languages. */

@@ -1,11 +1,13 @@
 package io.millrace.plan.postgres.collation;
 
 import com.ibm.icu.lang.UCharacter;
+import com.ibm.icu.text.CaseMap;
 import com.ibm.icu.text.Collator;
 import com.ibm.icu.text.RawCollationKey;
 import com.ibm.icu.text.RuleBasedCollator;
 import com.ibm.icu.util.ULocale;
 import java.util.Collections;
+import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -71,6 +73,10 @@ final class IcuCollators {
 
     String lower(String text) {
         return UCharacter.toLowerCase(locale, text);
+    }
+
+    static String titleOfWord(String word) {
+        return CaseMap.toTitle().wholeString().noBreakAdjustment().apply(Locale.ROOT, null, word);
     }
 
     String title(String text) {

@@ -20,6 +20,7 @@ final class FunctionParser {
     private boolean isVariadic;
     private boolean isStrict;
     private @Nullable Query parsed;
+    private boolean isQuoted;
     private boolean isDefiner;
     private @Nullable SearchPath path;
     private @Nullable Expr expression;
@@ -65,6 +66,7 @@ final class FunctionParser {
                         isVariadic,
                         outputs,
                         returnsSet,
+                        isQuoted,
                         isDefiner,
                         path));
     }
@@ -148,6 +150,7 @@ final class FunctionParser {
                             "A function that sets anything but search_path",
                             "Remove the clause if it does not affect the result.");
         } else if (query.isEmpty() && in.accept("as")) {
+            isQuoted = true;
             quotedBody();
         } else if (WITHOUT_EFFECT.stream().noneMatch(in::accept)
                 && !in.accept("not", "leakproof")

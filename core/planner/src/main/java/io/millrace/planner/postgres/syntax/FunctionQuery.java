@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param defaults those of the last parameters
  * @param outputs the {@code OUT} parameters, or the columns of {@code RETURNS TABLE}
+ * @param isQuoted whether the body is a string. PostgreSQL binds any other when it is defined, with the default collation for its parameters
  * @param isDefiner whether it reads tables without their policies
  * @param path null if it has that of its caller
  */
@@ -20,6 +21,7 @@ public record FunctionQuery(
         boolean isVariadic,
         List<Statement.Column> outputs,
         boolean returnsSet,
+        boolean isQuoted,
         boolean isDefiner,
         @Nullable SearchPath path) {
     /** The result type of a function with several outputs, or whose caller names the columns. */

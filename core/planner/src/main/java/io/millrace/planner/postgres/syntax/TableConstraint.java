@@ -39,6 +39,16 @@ public record TableConstraint(
                 .toList();
     }
 
+    /** Of a foreign key. */
+    public Reference reference() {
+        Tokens in = new Tokens(target.tokens());
+        Reference reference = Reference.parse(in);
+        if (!in.isAtEnd()) {
+            throw in.unexpected("the end of the foreign key");
+        }
+        return reference;
+    }
+
     TableConstraint named(String other) {
         return new TableConstraint(at, other, kind, keys, condition, target, isValid);
     }
@@ -64,7 +74,7 @@ public record TableConstraint(
                 .then(kind == Kind.CHECK ? condition : Clause.joined(keys))
                 .then(")");
         if (kind == Kind.FOREIGN_KEY) {
-            return all.then("references").then(target);
+            return all.then("references").then(target).then(isValid ? "" : "not valid");
         }
         return kind.isUnique() && !condition.isEmpty()
                 ? all.then("where").then(condition)

@@ -6,10 +6,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses {@code CREATE TABLE}, and the columns and constraints that other statements share with it. */
@@ -29,7 +27,7 @@ final class TableParser {
             "bigint",
             "serial8",
             "bigint");
-    private static final Set<String> BYTE_ORDERS = Set.of("default", "C", "C.utf8", "POSIX", "ucs_basic");
+
     static final String PARTITIONS =
             "Keep all rows in the parent table. pg_dump writes them there with --load-via-partition-root.";
 
@@ -252,21 +250,11 @@ final class TableParser {
 
     /** A type or a key, with the {@code COLLATE} that is next, if one is. */
     Clause collated(Clause before) {
-        Span at = in.peek().at();
-        Clause all = before.then(Clause.read(in, () -> {
+        return before.then(Clause.read(in, () -> {
             if (in.accept("collate")) {
                 var unused = TypeName.collation(in);
             }
         }));
-        String name = all.collation();
-        if (!all.equals(before) && !BYTE_ORDERS.contains(name)) {
-            notices.add(new Notice(
-                    at,
-                    "The collation " + name + " is not applied",
-                    "Text is compared by code points. To apply collations, add: CREATE COLLATION \"default\" FROM \"C.utf8\".",
-                    name));
-        }
-        return all;
     }
 
     /** The same for the type of a column. */
@@ -280,7 +268,7 @@ final class TableParser {
                 in.take().at(),
                 "The collation " + TypeName.collation(in) + " is not applied",
                 "Values of the types char(n) and citext have the default collation. Declare the column as text.",
-                ""));
+                true));
         return type;
     }
 
@@ -321,7 +309,17 @@ final class TableParser {
             kind = TableConstraint.Kind.FOREIGN_KEY;
             keys = column == null ? columnNames() : keys;
             in.expect("references");
-            target = Clause.read(in, () -> referenced(at));
+            target = Clause.read(in, () -> Reference.parse(in));
+            if (in.accept("not", "valid")) {
+                return new TableConstraint(
+                        at,
+                        name,
+                        kind,
+                        keys,
+                        condition,
+                        target.then(Clause.read(in, () -> skipUntil(",", ")"))),
+                        false);
+            }
         } else {
             throw in.unexpected("PRIMARY KEY, UNIQUE, CHECK or FOREIGN KEY");
         }
@@ -363,25 +361,6 @@ final class TableParser {
         }
     }
 
-    private void referenced(Span at) {
-        String table = TableDefinition.nameOf(in.path());
-        var unused = in.optionalNames();
-        while (in.accept("match") || in.accept("on", "delete") || in.accept("on", "update")) {
-            if (in.accept("set", "null") || in.accept("set", "default")) {
-                unused = in.optionalNames();
-            } else if (!in.accept("no", "action")
-                    && Stream.of("cascade", "restrict", "full", "simple").noneMatch(in::accept)) {
-                throw in.unexpected("the action of a foreign key");
-            }
-        }
-        if (!in.accept("not", "enforced")) {
-            notices.add(new Notice(
-                    at,
-                    "The reference to '" + table + "' is not enforced, and ON DELETE and ON UPDATE do nothing",
-                    "Add NOT ENFORCED to accept that without a warning."));
-        }
-    }
-
     /** Returns false for {@code NOT VALID}. */
     private boolean attributes(TableConstraint.Kind kind) {
         boolean isValid = true;
@@ -390,10 +369,8 @@ final class TableParser {
             if (!kind.isUnique() && in.accept("not", "valid")) {
                 isValid = false;
             } else if (in.accept("initially", "deferred")) {
-                if (kind != TableConstraint.Kind.FOREIGN_KEY) {
-                    notices.add(new Notice(
-                            at, "This constraint is not deferred", "It is checked at the end of each statement."));
-                }
+                notices.add(new Notice(
+                        at, "This constraint is not deferred", "It is checked at the end of each statement."));
             } else if (!(in.accept("deferrable")
                     || in.accept("not", "deferrable")
                     || in.accept("initially", "immediate")

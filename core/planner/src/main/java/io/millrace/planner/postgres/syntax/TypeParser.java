@@ -120,7 +120,10 @@ public final class TypeParser {
         }
         return switch (provider) {
             case "libc" -> Collation.libc(order, options.getOrDefault("lc_ctype", order));
-            case "builtin" -> order.equals("C") ? Collation.C : Collation.CODE_POINT;
+            case "builtin" ->
+                order.equals("C")
+                        ? Collation.C
+                        : order.equalsIgnoreCase("pg_unicode_fast") ? Collation.UNICODE : Collation.CODE_POINT;
             default -> throw at.error("There is no provider '" + provider + "'", "Write icu, libc or builtin.");
         };
     }

@@ -2,8 +2,10 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.plan.changelog.ClockConditions;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** {@code + - * / %} on numbers. The engine's own operators are used wherever they are exact. */
 public final class Arithmetic {
@@ -13,25 +15,36 @@ public final class Arithmetic {
     private Arithmetic() {}
 
     public static Value binary(Casts casts, String symbol, Value left, Value right) {
+        Value ofMoney = Money.binary(casts, symbol, left, right);
+        if (ofMoney != null) {
+            return ofMoney;
+        }
         List<Value> operands = operands(casts, left, right);
         Value first = operands.get(0);
         Value second = operands.get(1);
         String name = NAMES.get(symbol);
         if (first.kind() == Kind.NUMERIC) {
-            casts.differences().computed(symbol, first, second);
-            return numeric(symbol, first, second);
+            return casts.scales().computed(numeric(symbol, first, second), symbol, first, second);
         }
         Type type = Type.of(first.kind());
         if (type.kind().isFloat() && symbol.equals("%")) {
             throw new Invalid("There is no operator % for " + type, "Cast the operands to numeric.");
-        } else if (type.kind().isFloat() && symbol.equals("/")) {
-            return kernel("floatDivide", type, first, second);
+        } else if (type.kind().isFloat() && (symbol.equals("/") || canOverflow(casts, first, second))) {
+            Value wide = kernel("float" + name, Type.FLOAT8, first, second);
+            return type.kind() == Kind.FLOAT4 ? kernel("floatToReal", type, wide) : wide;
         } else if (type.kind().isInteger()
                 && ((first.isConstant() && second.isConstant()) || first.isNull() || second.isNull())) {
             return kernel("integer" + name, type, first, second);
         }
         return BuiltIns.strict(
                 symbol.equals("%") ? "MOD" : symbol, type, casts.exactly(first, type), casts.exactly(second, type));
+    }
+
+    /** The engine's operators give an infinity or zero then. The optimizer has to know them where they follow the clock. */
+    private static boolean canOverflow(Casts casts, Value left, Value right) {
+        return !casts.isRead()
+                && !ClockConditions.readsClock(left.expression())
+                && !ClockConditions.readsClock(right.expression());
     }
 
     /** Two numbers of one kind. With a real, any other number gives a double precision. */
@@ -67,19 +80,48 @@ public final class Arithmetic {
 
     static Value negated(Casts casts, Value number) {
         Type type = number.kind() == Kind.NUMERIC ? number.type() : Type.of(number.kind());
-        if (number.isConstant() && number.kind().isExact()) {
-            return casts.exactly(binary(casts, "-", Literals.integer(0), number), type);
-        }
-        return BuiltIns.strict("-", type, casts.exactly(number, type));
+        Value result = number.isConstant() && number.kind().isExact()
+                ? casts.exactly(binary(casts, "-", Literals.integer(0), number), type)
+                : BuiltIns.strict("-", type, casts.exactly(number, type));
+        return number.kind() == Kind.NUMERIC
+                ? casts.scales().computed(result, "-", Literals.integer(0), number)
+                : result;
     }
 
     /** {@code round} or {@code trunc} of a numeric; the result has as many places as a constant asks for. */
-    static Value rounded(String name, Value number, Value places) {
+    static Value rounded(Casts casts, String name, Value number, Value places) {
         Type type = number.type();
         Type result = places.value() instanceof Integer count
                 ? Type.withDigits(
                         type.whole() + 1, Math.max(0, Math.min(count, Math.max(Type.FREE_SCALE, type.scale()))))
                 : Type.withDigits(Type.MAX_DIGITS, Math.max(Type.FREE_SCALE, type.scale()));
-        return kernel(name, result, number, places);
+        if (!(places.value() instanceof Integer count) || count > result.scale()) {
+            return kernel(name, result, number, places);
+        }
+        Value text = number.origin() == Value.Origin.NUMERIC_TEXT
+                ? number.parts().get(0)
+                : name.equals("numericTrunc") ? allDigits(casts, number) : null;
+        return casts.scales()
+                .scaled(text == null ? kernel(name, result, number, places) : fromText(name, result, text, places));
+    }
+
+    /** {@code floor} or {@code ceil} of a numeric. */
+    static Value whole(Casts casts, String name, Value number) {
+        Type result = Type.withDigits(number.type().whole() + 1, 0);
+        Value text = allDigits(casts, number);
+        return text == null ? kernel(name, result, number) : fromText(name, result, text, Literals.integer(0));
+    }
+
+    /** The text of a number that is about to be cut off, if digits beyond those of its type can decide; otherwise null. */
+    private static @Nullable Value allDigits(Casts casts, Value number) {
+        boolean canDecide = number.isConstant()
+                ? casts.scales().varies(number)
+                : NumericScales.multipliesQuotient(number.expression())
+                        && !ClockConditions.readsClock(number.expression());
+        return canDecide ? casts.numericText(number) : null;
+    }
+
+    private static Value fromText(String name, Type result, Value text, Value places) {
+        return kernel("exactRounding", result, text, Literals.text(name), places);
     }
 }

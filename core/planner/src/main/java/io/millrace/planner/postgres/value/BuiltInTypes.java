@@ -39,6 +39,14 @@ final class BuiltInTypes {
         return OPAQUE_TYPES.contains(opaque);
     }
 
+    /** Whether it is an opaque type whose text depends on the time zone. */
+    static boolean hasInstants(Type type) {
+        return type.kind() == Kind.OPAQUE
+                && opaqueName(type.stored())
+                        .filter(name -> name.startsWith("tstz"))
+                        .isPresent();
+    }
+
     static Type resolve(TypeName name, UserTypes types) {
         List<Integer> modifiers = name.modifiers();
         List<LogicalType> parts =
@@ -57,7 +65,7 @@ final class BuiltInTypes {
             }
             case "money" -> {
                 require(modifiers.isEmpty(), name, "Write money without a modifier.");
-                return Type.numeric(19, 2);
+                return Type.MONEY;
             }
             case "name", "jsonpath" -> {
                 return Type.TEXT;
@@ -106,7 +114,7 @@ final class BuiltInTypes {
                     name,
                     "The precision is from 1 to 1000, and the scale from 0 to the precision.");
             return first <= Type.MAX_DIGITS
-                    ? Type.numeric(first, scale)
+                    ? Type.withDigits(first - scale, scale)
                     : Type.numeric(Type.MAX_DIGITS, Math.min(scale, Type.FREE_SCALE));
         } else if (kind == Kind.BPCHAR) {
             require(

@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
+import org.jspecify.annotations.Nullable;
 
 /** Conversions between types, in a session's time zone. */
 public final class Casts {
@@ -24,6 +25,7 @@ public final class Casts {
     private static final int DOUBLE_DIGITS = 15;
 
     private static final int REAL_DIGITS = 6;
+    private static final int MONEY_DIGITS = 19;
 
     private final Value zone;
     private final boolean isZoneFixed;
@@ -31,11 +33,20 @@ public final class Casts {
     private final UserTypes types;
     private final Consumer<PlanCorrection> corrections;
     private final Collations collations;
-    private final Differences differences = new Differences();
+    private final NumericScales scales;
+    private final boolean isRead;
     private final Map<Integer, Type> parameterTypes = new HashMap<>();
 
     /** @param corrections is told where earlier planners made a plan that can give other rows */
     public Casts(ZoneId zone, UserTypes types, Consumer<PlanCorrection> corrections) {
+        this(zone, types, corrections, new NumericScales(), true);
+    }
+
+    /** @param isRead whether the statement reads stored values once, and so gives them the texts that its client sees for them */
+    public Casts(
+            ZoneId zone, UserTypes types, Consumer<PlanCorrection> corrections, NumericScales scales, boolean isRead) {
+        this.scales = scales;
+        this.isRead = isRead;
         this.corrections = corrections;
         this.types = types;
         this.collations = new Collations(this, types.collations());
@@ -60,7 +71,7 @@ public final class Casts {
                 : type.kind() == Kind.TIMESTAMPTZ ? zone : Literals.text("");
     }
 
-    void note(PlanCorrection correction) {
+    public void note(PlanCorrection correction) {
         corrections.accept(correction);
     }
 
@@ -72,8 +83,12 @@ public final class Casts {
         return collations;
     }
 
-    public Differences differences() {
-        return differences;
+    public NumericScales scales() {
+        return scales;
+    }
+
+    boolean isRead() {
+        return isRead;
     }
 
     public Type type(TypeName name) {
@@ -142,6 +157,9 @@ public final class Casts {
                             to(value, to),
                             Literals.integer(LogicalTypeChecks.getLength(type.flink())))
                     .castTo(type);
+        } else if (type.equals(Type.NUMERIC)
+                && (from == Kind.UNKNOWN || (from == Kind.NUMERIC && value.isConstant()))) {
+            return kernel("numericUnrounded", type, to(value, type));
         }
         return exactly(value, type);
     }
@@ -154,12 +172,18 @@ public final class Casts {
         if (type.scalar().isCollated()) { // a domain
             return exactly(value, type);
         }
-        if (scalar.modifiers().isEmpty() && !scalar.name().equals("money")) {
+        if (value.type().equals(Type.MONEY) && type.equals(Type.NUMERIC)) {
+            return kernel("numericValue", Type.numeric(MONEY_DIGITS, 2), value);
+        } else if (scalar.modifiers().isEmpty() && !scalar.name().equals("money")) {
             return Collations.derived(to(value, type), List.of(value));
+        } else if (type.kind() == Kind.TIME
+                && scalar.modifiers().get(0) == type.precision()
+                && value.kind().isTimestamp()) {
+            return to(exactly(value, Type.timestamp(value.kind(), type.precision())), type);
         }
         Value result = exactly(value, type);
-        differences.scaled(result);
-        return Collations.derived(result, List.of(value));
+        return Collations.derived(
+                type.scalar().kind() == Kind.NUMERIC ? scales.scaled(result) : result, List.of(value));
     }
 
     public Value to(Value value, Kind kind) {
@@ -241,6 +265,13 @@ public final class Casts {
                     : converted(given, type);
         }
         boolean isText = given.kind() == Kind.UNKNOWN || given.kind() == Kind.TEXT;
+        if (type.equals(Type.MONEY) && isText) {
+            return kernel("textToMoney", type, resolved(given));
+        } else if (given.origin() == Value.Origin.NUMERIC_TEXT
+                && type.kind() == Kind.NUMERIC
+                && type.scale() < Type.FREE_SCALE) {
+            return exactly(given.parts().get(0), type);
+        }
         // Directly, since the way through a numeric of free scale would round twice, and lose large values.
         if (type.kind() == Kind.NUMERIC && (isText || given.kind().isFloat())) {
             return isText
@@ -313,17 +344,20 @@ public final class Casts {
         Kind kind = type.kind();
         if (kind == Kind.TEXT) {
             return text;
+        } else if (type.equals(Type.MONEY)) {
+            return kernel("textToMoney", type, text);
         } else if (kind == Kind.NUMERIC && text.value() instanceof String digits) {
             return Literals.numeric(ConversionKernels.textToNumeric(digits));
-        } else if (kind.isExact() || kind == Kind.BOOL) {
-            return kernel(
-                    kind == Kind.BOOL ? "textToBoolean" : kind.isInteger() ? "textToInteger" : "textToNumeric",
-                    Type.of(kind),
-                    text);
+        } else if (kind == Kind.NUMERIC) {
+            return kernel("textToUnrounded", Type.NUMERIC, text).from(Value.Origin.NUMERIC_TEXT, List.of(text));
+        } else if (kind.isInteger() || kind == Kind.BOOL) {
+            return kernel(kind == Kind.BOOL ? "textToBoolean" : "textToInteger", Type.of(kind), text);
         } else if (kind.isFloat()) {
             return kernel("textToFloat", type, text, Literals.bool(kind == Kind.FLOAT4));
         }
-        Value value = kernel("parseValue", type.unmodified(), text, code(type), zoneFor(type));
+        Value value = kind == Kind.TIME
+                ? kernel("textToTime", Type.of(kind), text)
+                : kernel("parseValue", type.unmodified(), text, code(type), zoneFor(type));
         if (kind == Kind.ARRAY
                 && type.element().kind() == Kind.BPCHAR
                 && type.element().stored().length() > 0) {
@@ -341,17 +375,68 @@ public final class Casts {
 
     /** The text that psql shows. */
     Value printed(Value given) {
-        Value value = resolved(given);
+        Value value = inZone(resolved(given));
         if (Matrices.isMatrix(value)) {
             return Matrices.text(this, value, false);
         }
-        differences.printed(value);
+        Value exact = value.type().scalar().kind() == Kind.NUMERIC ? numericText(value) : null;
+        if (exact != null) {
+            return exact;
+        }
+        requireText(value);
         boolean isSameInFlink = value.kind().isInteger()
                 || (value.type().logical().is(LogicalTypeFamily.CHARACTER_STRING) && value.kind() != Kind.JSONB);
         if (isSameInFlink && !value.isConstant()) {
             return value.type().equals(Type.TEXT) ? value : value.castTo(Type.TEXT);
         }
         return kernel("printValue", Type.TEXT, value, Literals.text(value.type().code()), zoneFor(value.type()));
+    }
+
+    /** A value whose text is the same exactly for equal values. */
+    public Value withOneText(Value given) {
+        Kind kind = given.type().scalar().kind();
+        Value value = given.type().hasSpellings() || kind.isFloat() ? groupable(given) : given;
+        return scales.varies(value) || value.type().scalar().equals(Type.MONEY)
+                ? kernel(
+                        "printValue",
+                        Type.TEXT,
+                        value,
+                        Literals.text(value.type().code()),
+                        Literals.text(""))
+                : value;
+    }
+
+    /** PostgreSQL's text of a numeric or of an array of them; null if that cannot be known. */
+    @Nullable
+    Value numericText(Value number) {
+        if (number.type().scalar().equals(Type.MONEY)) {
+            requireText(number);
+        }
+        Value text = scales.text(number);
+        if (text != null && (scales.varies(number) || number.type().scalar().equals(Type.NUMERIC))) {
+            note(PlanCorrection.NUMERIC_TEXT);
+        }
+        return text;
+    }
+
+    /** Refuses a view that would print a value in another way than PostgreSQL. */
+    public void requireText(Value value) {
+        if (!isRead && value.type().scalar().equals(Type.MONEY)) {
+            throw Money.asText();
+        } else if (!isRead && scales.varies(value)) {
+            throw Invalid.unsupported(
+                    "Converting a numeric to text where its scale differs from row to row, as in 19.9 and 19.90,",
+                    "Give it one scale with round(x, 2), or drop its trailing zeros with trim_scale(x).");
+        }
+    }
+
+    /** A range of instants is stored in UTC. Any other value stays. */
+    public Value inZone(Value value) {
+        if (!BuiltInTypes.hasInstants(value.type().scalar()) || "UTC".equals(zone.value())) {
+            return value;
+        }
+        note(PlanCorrection.VALUE_TEXT);
+        return kernel(value.kind() == Kind.ARRAY ? "rangesInZone" : "rangeInZone", value.type(), value, zone);
     }
 
     private Value number(Value value, Type type) {
@@ -393,8 +478,9 @@ public final class Casts {
         if (from == Kind.TIMESTAMPTZ && (to.isDateOrTimestamp() || to == Kind.TIME)) {
             return to(inZone(value, zone), to);
         } else if (from == Kind.TIMESTAMP && (to == Kind.DATE || to == Kind.TIME)) {
-            if (to == Kind.TIME && value.type().precision() > type.precision() && !value.isConstant()) {
-                differences.note(Difference.TIME_PRECISION);
+            if (to == Kind.TIME && value.type().precision() > type.precision()) {
+                note(PlanCorrection.TIME_FIELDS);
+                return kernel("exactTime", Type.of(to), value).from(Value.Origin.TIME_OF_DAY, List.of(value));
             }
             return kernel(to == Kind.DATE ? "timestampDate" : "timestampTime", Type.of(to), value);
         } else if (from == Kind.TIMESTAMP && to == Kind.TIMESTAMPTZ) {
@@ -435,13 +521,17 @@ public final class Casts {
 
     /** The values in the one type that PostgreSQL chooses for the branches of a CASE or a UNION. */
     public List<Value> unified(List<Value> values) {
+        List<Value> results = inCommonType(values);
+        IntStream.range(0, values.size()).forEach(i -> scales.widened(values.get(i), results.get(i)));
+        return results;
+    }
+
+    /** As {@link #unified}, for values that are only compared. */
+    List<Value> inCommonType(List<Value> values) {
         List<Value> converted = ofOneKind(values);
         Type type = Collations.common(
                 converted.stream().map(Value::type).reduce(Casts::wider).orElseThrow(), values);
-        List<Value> results =
-                converted.stream().map(value -> exactly(value, type)).toList();
-        IntStream.range(0, values.size()).forEach(i -> differences.unified(values.get(i), results.get(i)));
-        return results;
+        return converted.stream().map(value -> exactly(value, type)).toList();
     }
 
     /** As {@link #unified}, but each keeps its precision. */
@@ -449,7 +539,10 @@ public final class Casts {
         Type common = Type.UNKNOWN;
         for (Value value : values) {
             // Of text and char(n), the first one wins.
-            if (!value.type().convertsTo(common) && !(common.kind() == Kind.BPCHAR && value.kind() == Kind.TEXT)) {
+            if (value.type().equals(Type.MONEY) && common.kind() == Kind.NUMERIC) {
+                common = Type.MONEY;
+            } else if (!value.type().convertsTo(common)
+                    && !(common.kind() == Kind.BPCHAR && value.kind() == Kind.TEXT)) {
                 if (!common.convertsTo(value.type())) {
                     throw new Invalid(
                             "The types " + common + " and " + value.type() + " cannot be matched", "Cast one of them.");
@@ -465,6 +558,9 @@ public final class Casts {
     static Type wider(Type left, Type right) {
         if (left.equals(right)) {
             return left;
+        } else if ((left.equals(Type.MONEY) || right.equals(Type.MONEY))
+                && Math.max(left.scale(), right.scale()) == 2) {
+            return Type.MONEY;
         }
         return switch (left.kind()) {
             case NUMERIC ->

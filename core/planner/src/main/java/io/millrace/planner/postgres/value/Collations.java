@@ -4,6 +4,7 @@ import static io.millrace.optimizer.logical.Scalars.operand;
 import static io.millrace.optimizer.logical.Scalars.operator;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.postgres.collation.CollatedType;
@@ -128,10 +129,8 @@ public final class Collations {
             throw Invalid.unsupported("This collation for a value of type " + value.type(), "Cast it to text.");
         } else if (kind.isString() || kind == Kind.UNKNOWN) {
             return value.from(Value.Origin.COLLATE, List.of());
-        } else if (text.isCollated() || known.isDefaultDefined()) {
-            throw new Invalid("A value of type " + value.type() + " cannot have a collation", "Cast it to text.");
         }
-        return value; // earlier releases have ignored the clause
+        throw new Invalid("A value of type " + value.type() + " cannot have a collation", "Cast it to text.");
     }
 
     private Collation of(Type scalar) {
@@ -139,6 +138,9 @@ public final class Collations {
             throw new Invalid(
                     "It cannot be determined which collation to use, because the columns have different ones",
                     "Choose one with COLLATE.");
+        }
+        if (scalar.isCollated() && !known.isDefaultDefined()) {
+            casts.note(PlanCorrection.COLLATION);
         }
         return !scalar.isCollated()
                 ? known.defaultCollation()
@@ -160,7 +162,7 @@ public final class Collations {
 
     /** The name of a type for the kernels that order its values. */
     public Value orderCode(Type type) {
-        return isLinguistic(type) ? code(type, noted(of(type))) : casts.code(type);
+        return isLinguistic(type) ? code(type, of(type)) : casts.code(type);
     }
 
     /** The name of a type for the kernels that tell whether its values are equal. */
@@ -170,13 +172,6 @@ public final class Collations {
 
     private static Value code(Type type, Collation collation) {
         return Literals.text(CollatedType.code(type.code(), collation));
-    }
-
-    private Collation noted(Collation order) {
-        if (order.provider() == Collation.Provider.LIBC) {
-            casts.differences().note(Difference.LIBC_ORDER);
-        }
-        return order;
     }
 
     /** Whether the collation of some strings, or arrays of strings, keeps the engine from comparing them as they are. */
@@ -204,7 +199,7 @@ public final class Collations {
                     value.kind() == Kind.ARRAY ? "sortKeys" : "sortKey",
                     shaped(keyType(), value.type()),
                     withoutCast(value),
-                    code(scalar, isOrder ? noted(collation) : collation));
+                    code(scalar, collation));
         };
     }
 

@@ -2,6 +2,7 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.plan.PlanCorrection;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -228,19 +229,14 @@ public final class Functions {
         add("width_bucket(int4, int4[])", (casts, a) -> kernel("arrayBucket", Type.INT4, a.get(0), a.get(1)));
         add("pi()", (casts, a) -> Literals.of(Math.PI, Type.FLOAT8));
         add("abs(numeric)", (casts, a) -> kernel("numericAbs", a.get(0).type(), a.get(0)));
+        add("trim_scale(numeric)", (casts, a) -> casts.scales().trimmed(a.get(0)));
         add("sign(numeric)", (casts, a) -> kernel("numericSign", Type.numeric(1, 0), a.get(0)));
-        add(
-                "ceil(numeric)",
-                (casts, a) ->
-                        kernel("numericCeil", Type.withDigits(a.get(0).type().whole() + 1, 0), a.get(0)));
-        add(
-                "floor(numeric)",
-                (casts, a) ->
-                        kernel("numericFloor", Type.withDigits(a.get(0).type().whole() + 1, 0), a.get(0)));
-        add("round(numeric)", (casts, a) -> Arithmetic.rounded("numericRound", a.get(0), Literals.integer(0)));
-        add("round(numeric, int4)", (casts, a) -> Arithmetic.rounded("numericRound", a.get(0), a.get(1)));
-        add("trunc(numeric)", (casts, a) -> Arithmetic.rounded("numericTrunc", a.get(0), Literals.integer(0)));
-        add("trunc(numeric, int4)", (casts, a) -> Arithmetic.rounded("numericTrunc", a.get(0), a.get(1)));
+        add("ceil(numeric)", (casts, a) -> Arithmetic.whole(casts, "numericCeil", a.get(0)));
+        add("floor(numeric)", (casts, a) -> Arithmetic.whole(casts, "numericFloor", a.get(0)));
+        add("round(numeric)", (casts, a) -> Arithmetic.rounded(casts, "numericRound", a.get(0), Literals.integer(0)));
+        add("round(numeric, int4)", (casts, a) -> Arithmetic.rounded(casts, "numericRound", a.get(0), a.get(1)));
+        add("trunc(numeric)", (casts, a) -> Arithmetic.rounded(casts, "numericTrunc", a.get(0), Literals.integer(0)));
+        add("trunc(numeric, int4)", (casts, a) -> Arithmetic.rounded(casts, "numericTrunc", a.get(0), a.get(1)));
         add(
                 "div(numeric, numeric)",
                 (casts, a) -> kernel(
@@ -310,10 +306,7 @@ public final class Functions {
         add(
                 "proctime()",
                 (casts, a) -> BuiltIns.strict("PROCTIME", instant).from(Value.Origin.PROCESSING_TIME, List.of()));
-        add(
-                "age(timestamptz, timestamptz)",
-                (casts, a) -> kernel(
-                        "age", Type.INTERVAL, casts.to(a.get(0), Kind.TIMESTAMP), casts.to(a.get(1), Kind.TIMESTAMP)));
+        add("age(timestamptz, timestamptz)", (casts, a) -> TimeOperators.age(casts, a.get(0), a.get(1)));
         add(
                 "to_date(text, text)",
                 (casts, a) ->
@@ -439,9 +432,25 @@ public final class Functions {
         }
     }
 
+    /** A constant pattern with no alternatives and at most one quantifier has always had PostgreSQL's match. */
+    public static void noteCorrections(Casts casts, String name, List<Value> arguments) {
+        boolean extracts = name.equals("substring")
+                ? arguments.size() == 2 && !arguments.get(1).kind().isNumber()
+                : name.startsWith("regexp_") && !name.equals("regexp_like") && arguments.size() > 1;
+        if (extracts
+                && !(arguments.get(1).value() instanceof String pattern
+                        && pattern.matches("[^|*+?{]*[*+?{]?[^|*+?{]*"))) {
+            casts.note(PlanCorrection.LONGEST_MATCH);
+        } else if (name.equals("xpath")
+                && !arguments.isEmpty()
+                && !String.valueOf(arguments.get(0).value()).matches(".*(\\)|@[^/\\]]*)")) {
+            casts.note(PlanCorrection.VALUE_TEXT);
+        }
+    }
+
     public static Value call(Casts casts, String name, List<Value> arguments) {
         requireCaseSensitive(name, arguments);
-        casts.differences().called(name, arguments);
+        noteCorrections(casts, name, arguments);
         if (name.equals("split_part")
                 && arguments.size() == 3
                 && arguments.get(0).kind() == Kind.CITEXT

@@ -114,7 +114,7 @@ public final class GenericFunctions {
         });
         add("array_to_string", 2, 3, a -> {
             Type element = Operators.array(a.get(0)).type().element();
-            casts.differences().printed(a.get(0));
+            casts.requireText(a.get(0));
             Value forNull = a.size() > 2 ? text(a.get(2)) : Literals.of(null, Type.TEXT);
             return kernel(
                     "arrayToString",
@@ -191,11 +191,25 @@ public final class GenericFunctions {
 
     /** The JSON text of a value. */
     public Value json(Value given) {
-        Value value = casts.resolved(given);
-        casts.differences().inJson(value);
-        return Matrices.isMatrix(value)
-                ? Matrices.text(casts, value, true)
-                : kernel("toJson", Type.TEXT, value, jsonCode(value.type()), casts.zoneFor(value.type()));
+        Value value = casts.inZone(casts.resolved(given));
+        if (Matrices.isMatrix(value)) {
+            return Matrices.text(casts, value, true);
+        }
+        Value exact = value.kind() == Kind.NUMERIC ? casts.numericText(value) : null;
+        return exact != null
+                ? exact
+                : withNumbers(
+                        kernel("toJson", Type.TEXT, value, jsonCode(value.type()), casts.zoneFor(value.type())), value);
+    }
+
+    /** A document with the numbers of a value. They equal PostgreSQL's, but their trailing zeros may not. */
+    public Value withNumbers(Value json, Value value) {
+        if (value.type().scalar().equals(Type.MONEY)) {
+            casts.requireText(value);
+        } else if (casts.scales().varies(value)) {
+            casts.scales().vary(json.expression());
+        }
+        return json;
     }
 
     /** The name of a type for the kernels that write JSON. */

@@ -2,7 +2,6 @@ package io.millrace.planner.postgres.value;
 
 import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.postgres.collation.Collation;
-import io.millrace.planner.postgres.syntax.Notice;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
 import java.util.Map;
 import java.util.Optional;
@@ -12,9 +11,6 @@ import java.util.stream.Stream;
 /**
  * The collations that a project can name: its own, and those that PostgreSQL predefines. Text with the default collation is plain text, and any other
  * has a {@link TextType}.
- *
- * <p>Earlier releases ignored {@code COLLATE}. So until a project defines the collation {@code default}, a predefined one has no effect on a column, and
- * {@code "C"} is the default.
  */
 public record KnownCollations(UserTypes types) {
     /** Only those that have been found. */
@@ -45,21 +41,10 @@ public record KnownCollations(UserTypes types) {
                                 "Define it with CREATE COLLATION, or name one of ICU's, such as \"de-AT-x-icu\"."));
     }
 
-    /** Whether a column or a constraint gets the collation that it names. */
-    public boolean applies(String name) {
-        return !name.isEmpty() && (isDefaultDefined() || own(name).isPresent());
-    }
-
-    /** Whether a clause really does less than in PostgreSQL. */
-    public boolean holds(Notice notice) {
-        String collation = notice.collation();
-        return collation == null || !applies(collation);
-    }
-
     /** Text with a collation. */
     Type text(String name) {
         Collation collation = named(name);
-        if (collation.equals(defaultCollation()) || (collation.isCodePointOrder() && !applies(name))) {
+        if (collation.equals(defaultCollation())) {
             return Type.TEXT;
         }
         TextType type = TextType.collated(collation);

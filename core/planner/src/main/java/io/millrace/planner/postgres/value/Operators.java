@@ -146,6 +146,8 @@ public final class Operators {
                     symbol, Type.BOOL, map(operands, casts.collations().keys(written, isOrder(symbol))));
         } else if (first.kind() == Kind.INTERVAL) {
             return TimeOperators.compare(casts, symbol, first, second);
+        } else if (first.origin() == Value.Origin.TIME_OF_DAY || second.origin() == Value.Origin.TIME_OF_DAY) {
+            return BuiltIns.strict(symbol, Type.BOOL, map(operands, TimeOperators::onSomeDay));
         } else if (first.kind().isFloat()) {
             return BuiltIns.strict(symbol, Type.BOOL, floatOperands(symbol, operands));
         } else if (first.kind().hasSortKey()) {
@@ -175,7 +177,9 @@ public final class Operators {
                             : first.kind() == Kind.OPAQUE ? "This type is only carried. Cast it to text." : null);
         }
         return BuiltIns.strict(
-                symbol, Type.BOOL, symbol.equals("=") && first.kind().isInteger() ? casts.unified(operands) : operands);
+                symbol,
+                Type.BOOL,
+                symbol.equals("=") && first.kind().isInteger() ? casts.inCommonType(operands) : operands);
     }
 
     private static boolean isOrder(String comparison) {
@@ -249,7 +253,7 @@ public final class Operators {
                     "Cast one of them.");
         }
         List<Value> operands = Arithmetic.operands(casts, left, right);
-        return operands.get(0).kind() == Kind.NUMERIC ? casts.unified(operands) : operands;
+        return operands.get(0).kind() == Kind.NUMERIC ? casts.inCommonType(operands) : operands;
     }
 
     /** Trailing spaces count only on a side of type {@code text}. A literal that fits gets the column's length, so that it can find a key. */
@@ -279,7 +283,7 @@ public final class Operators {
 
     /** Two {@link #comparable} values in their common type. */
     public List<Value> unified(Value left, Value right) {
-        return casts.unified(map(comparable(left, right), each -> Collations.derived(each, List.of(left, right))));
+        return casts.inCommonType(map(comparable(left, right), each -> Collations.derived(each, List.of(left, right))));
     }
 
     private Value distinct(Value left, Value right) {
@@ -303,7 +307,7 @@ public final class Operators {
                 && value.kind() != Kind.BPCHAR
                 && list.stream().allMatch(Value::isConstant)
                 && !all.stream().allMatch(each -> each.kind().isInteger());
-        List<Value> operands = hasOneType ? casts.unified(all) : all;
+        List<Value> operands = hasOneType ? casts.inCommonType(all) : all;
 
         return connected(
                 "or",

@@ -2,6 +2,8 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.plan.PlanCorrection;
+import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.postgres.Interval;
 import io.millrace.plan.postgres.TimeUnits;
 import java.util.List;
@@ -112,6 +114,24 @@ public final class TimeOperators {
         return interval.length();
     }
 
+    /** The instants decide the sign, and the local times the fields. The two disagree in the hour that the clock repeats. */
+    static Value age(Casts casts, Value later, Value earlier) {
+        Value to = casts.to(later, Kind.TIMESTAMP);
+        Value from = casts.to(earlier, Kind.TIMESTAMP);
+        if (casts.hasEqualDays(later.type())
+                || ClockConditions.readsClock(later.expression())
+                || ClockConditions.readsClock(earlier.expression())) {
+            return kernel("age", Type.INTERVAL, to, from);
+        }
+        casts.note(PlanCorrection.TIME_FIELDS);
+        return kernel(
+                "signedAge",
+                Type.INTERVAL,
+                to,
+                from,
+                BuiltIns.strict("<", Type.BOOL, casts.inCommonType(List.of(later, earlier))));
+    }
+
     /** In microseconds. */
     static Value length(Value interval) {
         return interval.origin() == Value.Origin.DIFFERENCE
@@ -149,9 +169,8 @@ public final class TimeOperators {
                 || (kind == Kind.TIME && !TIME_FIELDS.contains(field) && !field.equals("epoch"))) {
             throw new Invalid("A " + source.type() + " has no field '" + field + "'", null);
         }
-        Value value = kind == Kind.TIME
-                ? kernel("dateAndTime", Type.of(Kind.TIMESTAMP), Literals.integer(0), source)
-                : kind == Kind.DATE ? casts.to(source, Kind.TIMESTAMP) : source;
+        Value value =
+                kind == Kind.TIME ? onSomeDay(source) : kind == Kind.DATE ? casts.to(source, Kind.TIMESTAMP) : source;
         if (field.equals("epoch")) {
             Value micros = kind != Kind.INTERVAL
                     ? kernel("timestampValue", Type.INT8, value)
@@ -165,6 +184,13 @@ public final class TimeOperators {
         int scale = field.equals("second") ? 6 : field.equals("millisecond") ? 3 : 0;
         Value count = field(casts, scale > 0 ? "microsecond" : field, value);
         return kernel("scaled", Type.numeric(kind == Kind.INTERVAL ? 12 : 8, scale), count, Literals.integer(scale));
+    }
+
+    /** A timestamp at a time of day, with all its digits. */
+    static Value onSomeDay(Value time) {
+        return time.origin() == Value.Origin.TIME_OF_DAY
+                ? kernel("timeOnFirstDay", Type.of(Kind.TIMESTAMP), time.parts().get(0))
+                : kernel("dateAndTime", Type.of(Kind.TIMESTAMP), Literals.integer(0), time);
     }
 
     private static Value field(Casts casts, String field, Value value) {

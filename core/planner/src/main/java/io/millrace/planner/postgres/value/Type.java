@@ -3,6 +3,7 @@ package io.millrace.planner.postgres.value;
 import static io.millrace.optimizer.logical.Lists.zip;
 
 import io.millrace.optimizer.type.NamedType;
+import io.millrace.plan.postgres.NumberKernels;
 import io.millrace.plan.postgres.TextType;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +34,7 @@ public record Type(Kind kind, LogicalType logical) {
     public static final int MAX_DIGITS = 38;
 
     /** The digits after the point of a {@code numeric} whose scale PostgreSQL lets vary. Twenty remain before it, so any bigint fits. */
-    static final int FREE_SCALE = 18;
+    static final int FREE_SCALE = NumberKernels.FREE_SCALE;
 
     /** The comment of each field. */
     private static final String RECORD_FIELD = "of a record";
@@ -43,6 +44,9 @@ public record Type(Kind kind, LogicalType logical) {
     public static final Type INT4 = of(Kind.INT4);
     public static final Type INT8 = of(Kind.INT8);
     public static final Type NUMERIC = of(Kind.NUMERIC);
+    /** Stored plans and tables know it by its precision, which no {@code numeric} gets. */
+    public static final Type MONEY = numeric(MAX_DIGITS - 1, 2);
+
     public static final Type FLOAT8 = of(Kind.FLOAT8);
     public static final Type TEXT = of(Kind.TEXT);
     static final Type DATE = of(Kind.DATE);
@@ -83,7 +87,8 @@ public record Type(Kind kind, LogicalType logical) {
 
     /** With as many of the digits before the point as fit. */
     public static Type withDigits(int whole, int scale) {
-        return numeric(Math.max(1, Math.min(MAX_DIGITS, whole + scale)), scale);
+        Type type = numeric(Math.max(1, Math.min(MAX_DIGITS, whole + scale)), scale);
+        return type.equals(MONEY) ? numeric(MAX_DIGITS, scale) : type;
     }
 
     public static Type timestamp(Kind kind, int precision) {
@@ -154,7 +159,7 @@ public record Type(Kind kind, LogicalType logical) {
 
     /** A scalar type without its precision or length. */
     public Type unmodified() {
-        return kind.isScalar() && !kind.isNamed() ? of(kind) : this;
+        return kind.isScalar() && !kind.isNamed() && !equals(MONEY) ? of(kind) : this;
     }
 
     /** Whether equal values can be stored as different texts, each of which has to be shown as it is. */
@@ -224,7 +229,7 @@ public record Type(Kind kind, LogicalType logical) {
     public String withModifiers() {
         return kind == Kind.BPCHAR
                 ? stored().toString()
-                : kind == Kind.NUMERIC && !equals(NUMERIC)
+                : kind == Kind.NUMERIC && !equals(NUMERIC) && !equals(MONEY)
                         ? "numeric(" + precision() + ", " + scale() + ")"
                         : toString();
     }
@@ -233,6 +238,6 @@ public record Type(Kind kind, LogicalType logical) {
     public String toString() {
         return kind == Kind.ARRAY
                 ? element() + "[]"
-                : kind == Kind.OTHER ? logical.asSummaryString() : kind.displayName;
+                : kind == Kind.OTHER ? logical.asSummaryString() : equals(MONEY) ? "money" : kind.displayName;
     }
 }

@@ -121,7 +121,7 @@ public record UserTypes(Map<String, TypeDefinition> byName, List<String> searchP
         String collation = Stream.concat(
                         Stream.of(written), domains(written).stream().map(TypeDefinition.Domain::base))
                 .map(TypeName::collation)
-                .filter(collations()::applies)
+                .filter(name -> !name.isEmpty())
                 .findFirst()
                 .orElse(null);
         if (collation == null) {

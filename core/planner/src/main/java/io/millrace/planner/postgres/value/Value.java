@@ -42,6 +42,12 @@ public record Value(
         ELEMENTS,
         /** A text that is cast to JSON. */
         JSON_TEXT,
+        /** A text that is cast to a numeric without a scale. */
+        NUMERIC_TEXT,
+        /** The time of a timestamp that has more digits than a time. */
+        TIME_OF_DAY,
+        /** A row that has become JSON. */
+        ROW,
         /** One with an explicit collation. */
         COLLATE,
         /** A parameter without a type; its part is its position. */
