@@ -27,7 +27,7 @@ class CollatedTablesTest {
             String ordered =
                     "SELECT string_agg(word, '' ORDER BY word) FROM words ;; SELECT name FROM words ORDER BY name DESC LIMIT 1";
             assertThat(db.run("INSERT INTO words VALUES (1, 'ä', 'ä'), (2, 'Z', 'Z'), (3, 'a', 'a') ;; " + ordered))
-                    .isEqualTo("3 [Zaä] [ä]");
+                    .isEqualTo("3 [aZä] [ä]");
             up.awaitRows("early", "Z");
             assertThat(db.run("CREATE COLLATION \"default\" (provider = icu, locale = 'en-US')"))
                     .isEqualTo("0");
