@@ -55,7 +55,7 @@ public final class TableOptions {
         this(table, "", new TreeSet<>());
         allow(OF_THE_PLAN);
         // Millrace adds these, and no message offers them.
-        Stream.of(ClientTypes.KEY, InferredTable.KEY)
+        Stream.of(ClientTypes.KEY, InferredTable.KEY, FollowedByDigest.KEY)
                 .filter(table.options()::containsKey)
                 .forEach(known::add);
     }

@@ -3,6 +3,7 @@ package io.millrace.connect.jdbc;
 import io.millrace.connect.Clause;
 import io.millrace.connect.Connector;
 import io.millrace.connect.Contract;
+import io.millrace.connect.FollowedByDigest;
 import io.millrace.connect.LookupCaches;
 import io.millrace.connect.Reread;
 import io.millrace.connect.TableOptions;
@@ -28,7 +29,7 @@ import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
 /** {@code 'connector' = 'jdbc'}: tables of PostgreSQL, MariaDB and MySQL. Those of other databases run on Flink. */
-public final class JdbcConnector implements Connector {
+public final class JdbcConnector implements Connector, FollowedByDigest {
     public static final String IDENTIFIER = "jdbc";
 
     private final ClassLoader userClasses;
@@ -104,6 +105,11 @@ public final class JdbcConnector implements Connector {
                 .filter(field -> stored.column(field.getName()).converts(field.getType()))
                 .map(RowType.RowField::getName)
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public String digest(TableDefinition table) throws InterruptedException {
+        return TableDigest.of(new Database(JdbcOptions.read(new TableOptions(table), List.of()), userClasses));
     }
 
     /** A table is the rows that it has when it is read. */

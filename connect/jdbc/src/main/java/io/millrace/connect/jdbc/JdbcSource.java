@@ -20,6 +20,9 @@ final class JdbcSource implements Source {
     private boolean tagsSubstreams;
     private volatile List<SplitReader> readers = List.of();
 
+    /** Of the table before its first row was read; empty unless it is followed. */
+    private volatile String digest = "";
+
     JdbcSource(Database database, SourceRequest request, ScanOptions options) {
         this.database = database;
         this.request = request;
@@ -28,6 +31,9 @@ final class JdbcSource implements Source {
 
     @Override
     public List<SourceReader> createReaders(Map<String, Long> positions) throws InterruptedException {
+        if (options.isFollowed()) {
+            checkUnchanged(positions);
+        }
         StoredTable table = database.look(database.atStart());
         TableQuery query = new TableQuery(table, request, options.isFilteredThere());
         List<TableSplit> splits =
@@ -45,6 +51,25 @@ final class JdbcSource implements Source {
         }
         readers = created;
         return List.copyOf(created);
+    }
+
+    private void checkUnchanged(Map<String, Long> positions) throws InterruptedException {
+        String now = TableDigest.of(database);
+        if (!positions.isEmpty() && !now.equals(digest)) {
+            throw new ChangedInputException("the table has changed since its rows were read (table="
+                    + database.options().table() + ")");
+        }
+        digest = now;
+    }
+
+    @Override
+    public String notes(Map<String, Long> positions) {
+        return digest;
+    }
+
+    @Override
+    public void recall(String notes) {
+        digest = notes;
     }
 
     /** Rows come in the order of their key, not of time, so the watermark waits for the end. */

@@ -1,5 +1,6 @@
 package io.millrace.connect.jdbc;
 
+import io.millrace.connect.FollowedByDigest;
 import io.millrace.connect.TableOptions;
 import io.millrace.data.MillraceException;
 import java.util.List;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param partitions null: all of it in one go
  * @param fetchRows rows that come in one answer
  * @param isFilteredThere whether the database may leave out rows that nobody wants
+ * @param isFollowed whether a change of the table discards what was read
  */
-record ScanOptions(@Nullable Partitions partitions, int fetchRows, boolean isFilteredThere) {
+record ScanOptions(@Nullable Partitions partitions, int fetchRows, boolean isFilteredThere, boolean isFollowed) {
     /** Enough to make the way there and back cheap, little enough for any memory. */
     private static final int DEFAULT_FETCH_ROWS = 2_000;
 
@@ -40,7 +42,8 @@ record ScanOptions(@Nullable Partitions partitions, int fetchRows, boolean isFil
         return new ScanOptions(
                 partitions(options),
                 fetchRows == 0 ? DEFAULT_FETCH_ROWS : fetchRows,
-                options.get(JdbcConnectorOptions.FILTER_HANDLING_POLICY) == FilterHandlingPolicy.ALWAYS);
+                options.get(JdbcConnectorOptions.FILTER_HANDLING_POLICY) == FilterHandlingPolicy.ALWAYS,
+                options.table().options().containsKey(FollowedByDigest.KEY));
     }
 
     private static @Nullable Partitions partitions(TableOptions options) {

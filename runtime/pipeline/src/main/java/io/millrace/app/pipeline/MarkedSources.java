@@ -1,5 +1,6 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.connect.FollowedByDigest;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.LookupRequest;
 import io.millrace.dataflow.Lookups;
@@ -14,25 +15,33 @@ import io.millrace.planner.result.PlannedTable;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells connectors which sources are {@linkplain InferredTable inferred}.
+ * Tells connectors something about some sources by an option: that they are {@linkplain InferredTable inferred} or {@linkplain FollowedByDigest followed}.
  *
  * @param identifiers of those, without quotes
  */
-record InferredSources(Connectors others, Set<String> identifiers) implements Connectors {
+record MarkedSources(Connectors others, String option, Set<String> identifiers) implements Connectors {
     static Connectors of(PlannedScript script, Connectors connectors) {
-        Set<String> identifiers = script.sources().stream()
-                .filter(table -> table.isNamedFile() || InferredTable.is(table.options()))
-                .map(PlannedTable::identifier)
-                .map(InferredSources::unquoted)
-                .collect(Collectors.toSet());
-        return identifiers.isEmpty() ? connectors : new InferredSources(connectors, identifiers);
+        Stream<PlannedTable> inferred =
+                script.sources().stream().filter(table -> table.isNamedFile() || InferredTable.is(table.options()));
+        return marked(
+                marked(connectors, InferredTable.KEY, inferred),
+                FollowedByDigest.KEY,
+                FollowedTables.of(script).stream());
     }
 
-    private static String unquoted(String identifier) {
+    private static Connectors marked(Connectors connectors, String option, Stream<PlannedTable> tables) {
+        Set<String> identifiers = tables.map(PlannedTable::identifier)
+                .map(MarkedSources::unquoted)
+                .collect(Collectors.toSet());
+        return identifiers.isEmpty() ? connectors : new MarkedSources(connectors, option, identifiers);
+    }
+
+    static String unquoted(String identifier) {
         return identifier.replace("`", "");
     }
 
@@ -42,7 +51,7 @@ record InferredSources(Connectors others, Set<String> identifiers) implements Co
             return others.createSource(request);
         }
         return others.createSource(new SourceRequest(
-                request.table().withDefaults(Map.of(InferredTable.KEY, "")),
+                request.table().withDefaults(Map.of(option, "")),
                 request.producedType(),
                 request.paths(),
                 request.metadataKeys(),

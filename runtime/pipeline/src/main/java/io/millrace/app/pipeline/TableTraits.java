@@ -3,6 +3,7 @@ package io.millrace.app.pipeline;
 import io.millrace.connect.Connector;
 import io.millrace.connect.ConnectorRegistry;
 import io.millrace.connect.Contract;
+import io.millrace.connect.FollowedByDigest;
 import io.millrace.connect.OptionalLibraries;
 import io.millrace.connect.Reread;
 import io.millrace.connect.feed.ResourceOwner;
@@ -181,6 +182,13 @@ public final class TableTraits {
     Set<String> convertedColumns(PlannedTable sink) throws InterruptedException {
         Connector connector = Objects.requireNonNull(connector(sink));
         return connector.convertedColumns(Objects.requireNonNull(connector.readBack(withSecrets(sink, Map.of()))));
+    }
+
+    /** See {@link FollowedByDigest#digest}; empty for a table of another kind. */
+    public String digest(PlannedTable table) throws InterruptedException {
+        return connector(table) instanceof FollowedByDigest followed
+                ? followed.digest(withSecrets(table, Map.of()))
+                : "";
     }
 
     /** A source of the rows in such a table. */

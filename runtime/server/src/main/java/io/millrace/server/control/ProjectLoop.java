@@ -105,6 +105,7 @@ public final class ProjectLoop implements AutoCloseable {
 
     private final RetriedSteps steps;
     private final ChangedInputs inputs = new ChangedInputs();
+    private final ChangedTables scannedTables = new ChangedTables();
 
     /** By pipeline, in the order in which they are due. A change stays here until it has been applied or replaced. */
     private final Map<String, ProjectWatcher.Change> unapplied = new LinkedHashMap<>();
@@ -428,6 +429,7 @@ public final class ProjectLoop implements AutoCloseable {
 
     /** A data file may have other columns now, so its pipeline is planned again too. */
     private void followInputs() {
+        scannedTables.look(supervisors, factory.plans().runtime().traits());
         for (ChangedInputs.Change change : inputs.look(supervisors)) {
             Pipeline pipeline =
                     factory.plans().catalog().pipeline(change.pipeline()).orElse(null);
@@ -599,6 +601,7 @@ public final class ProjectLoop implements AutoCloseable {
         controller.close();
         receivers.close();
         inputs.close();
+        scannedTables.close();
         decided.forEach(decision -> decision.answer().complete(null));
         all.forEach(Supervisor::end);
         all.forEach(Supervisor::close);

@@ -1,0 +1,35 @@
+package io.millrace.app.pipeline;
+
+import io.millrace.connect.FollowedByDigest;
+import io.millrace.plan.TableSourceScan;
+import io.millrace.plan.json.PlanReader;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Finds the tables that a pipeline {@linkplain FollowedByDigest follows by their digest}. */
+public final class FollowedTables {
+    private FollowedTables() {}
+
+    /** A sink outside Millrace would get all rows again, so only views follow a table. A lookup reads it anew anyway. */
+    public static List<PlannedTable> of(PlannedScript script) {
+        List<PlannedTable> tables = script.sources().stream()
+                .filter(table -> table.connector().equals("jdbc"))
+                .toList();
+        if (tables.isEmpty()
+                || script.sinks().isEmpty()
+                || !script.sinks().stream().allMatch(PlannedTable::isServed)) {
+            return List.of();
+        }
+        Set<String> scanned = PlanReader.read(script.planJson()).nodes().stream()
+                .filter(TableSourceScan.class::isInstance)
+                .map(scan -> ((TableSourceScan) scan).source().table().displayName())
+                .map(MarkedSources::unquoted)
+                .collect(Collectors.toSet());
+        return tables.stream()
+                .filter(table -> scanned.contains(MarkedSources.unquoted(table.identifier())))
+                .toList();
+    }
+}
