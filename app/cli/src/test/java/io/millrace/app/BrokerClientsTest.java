@@ -133,9 +133,7 @@ class BrokerClientsTest {
                     .get();
             admin.incrementalAlterConfigs(Map.of(
                             new ConfigResource(ConfigResource.Type.GROUP, "workers"),
-                            List.of(
-                                    set("share.auto.offset.reset", "earliest"),
-                                    set("share.isolation.level", "read_committed"))))
+                            List.of(set("share.auto.offset.reset", "earliest"))))
                     .all()
                     .get();
         }

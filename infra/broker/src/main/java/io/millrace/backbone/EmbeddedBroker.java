@@ -162,6 +162,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         if (!directory.isTemporary()) {
             gate.syncTransactions(new TransactionSync(broker, segments));
         }
+        gate.watchShareGroups(new ShareIsolation(broker));
         // The controller first: it holds the endpoints that the broker registers with.
         controller.startup();
         if (ends.hasCrashed()) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -43,6 +44,7 @@ final class RequestGate implements AutoCloseable {
     private volatile @Nullable LogOverlay overlay;
     private volatile @Nullable WritePause pause;
     private volatile @Nullable TransactionSync transactions;
+    private volatile Consumer<String> beforeShareFetch = group -> {};
     private volatile boolean refusesTransactionEnds;
 
     private RequestGate(Path kafkaFolder, boolean needsOverlay) {
@@ -94,6 +96,11 @@ final class RequestGate implements AutoCloseable {
         }
     }
 
+    /** @param beforeFetch gets the name of the group */
+    void watchShareGroups(Consumer<String> beforeFetch) {
+        beforeShareFetch = beforeFetch;
+    }
+
     void syncTransactions(TransactionSync sync) {
         transactions = sync;
     }
@@ -128,6 +135,8 @@ final class RequestGate implements AutoCloseable {
             ResourceType type = action.resourcePattern().resourceType();
             if (type == (api == ApiKeys.INIT_PRODUCER_ID ? ResourceType.TRANSACTIONAL_ID : ResourceType.TOPIC)) {
                 announce(api, action.resourcePattern().name(), String.valueOf(request.clientId()));
+            } else if (type == ResourceType.GROUP && api == ApiKeys.SHARE_FETCH) {
+                beforeShareFetch.accept(action.resourcePattern().name());
             }
         }
     }

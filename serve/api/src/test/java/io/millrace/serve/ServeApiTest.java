@@ -182,7 +182,7 @@ class ServeApiTest {
     }
 
     @Test
-    void csvIsSafeToOpenInASpreadsheet() throws Exception {
+    void csvIsExactOrSafeToOpenInASpreadsheet() throws Exception {
         server.tables().register(SampleTables.SUSPICIOUS);
         for (String row : List.of(
                 "{'invoice': '=1+1', 'customer': ' @SUM(A1)', 'amount': -12.50, 'reason': 'a;-b\\n+c'}",
@@ -191,14 +191,16 @@ class ServeApiTest {
         }
         current();
         String path = "/api/tables/suspicious_orders";
-        assertThat(api.get(path + "?format=csv").body().split("\r\n", -1))
+        assertThat(api.get(path + "?format=csv").body()).endsWith("\"=1+1\",\" @SUM(A1)\",-12.50,\"a;-b\n+c\"\r\n");
+        assertThat(api.get(path + "?format=spreadsheet").body().split("\r\n", -1))
                 .containsExactly(
                         "\uFEFF\"invoice\",\"customer\",\"amount\",\"reason\"",
                         "\"-7\",\"\",,\"say \"\"é\"\", a-b\"",
                         "\"'=1+1\",\"' @SUM(A1)\",-12.50,\"a;'-b\n'+c\"",
                         "");
-        assertThat(api.get(path + "?$format=csv&limit=all").body().split("\r\n", -1))
-                .containsExactlyInAnyOrder(api.get(path + "?format=csv").body().split("\r\n", -1));
+        assertThat(api.get(path + "?$format=spreadsheet&limit=all").body().split("\r\n", -1))
+                .containsExactlyInAnyOrder(
+                        api.get(path + "?format=spreadsheet").body().split("\r\n", -1));
         var first = api.raw(api.request(path + "?limit=1").header("Accept", "text/csv"));
         assertThat(first.body().lines()).hasSize(2);
         assertThat(first.headers().firstValue("Millrace-Matched")).hasValue("2");

@@ -129,6 +129,26 @@ final class FileNotes {
     }
 
     /**
+     * Gives a file a new split if it has the path of a forgotten one. All of those were last written before the deleted files that still have their
+     * notes, so a file that is as old may be one of them again, and is left alone.
+     */
+    void readmitIfNewer(Path file) throws IOException {
+        if (!hasForgotten(splitOf(file)) || !Files.exists(file)) {
+            return;
+        }
+        long forgottenUntilNanos = marked.stream()
+                .map(bySplit::get)
+                .filter(Objects::nonNull)
+                .mapToLong(FileNote::modifiedNanos)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        boolean isNewer = FileNote.of(file).modifiedNanos() > forgottenUntilNanos;
+        while (isNewer && hasForgotten(splitOf(file))) {
+            register(FileSplit.parse(splitOf(file)).next().name());
+        }
+    }
+
+    /**
      * Drops the notes of old files that were deleted, once there are enough of them, and returns these files. Called by one thread.
      *
      * @param present the files that exist

@@ -206,6 +206,9 @@ final class FileSource implements DecodingSource {
      */
     private List<Path> unread(List<Path> files, Set<String> seen, Set<String> begun)
             throws IOException, InterruptedException {
+        for (Path file : files) {
+            notes.readmitIfNewer(file);
+        }
         Set<Path> unsettled = changes.unsettled(
                 files.stream()
                         .filter(file -> notes.wasDeleted(file)

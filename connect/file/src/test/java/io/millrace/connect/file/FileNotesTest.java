@@ -8,6 +8,7 @@ import io.millrace.dataflow.SourceCoverage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,21 @@ class FileNotesTest {
         assertThat(afterRestart.hasForgotten(split(0))).isFalse();
         assertThat(afterRestart.hasForgotten(split(5_000))).isFalse();
         assertThat(afterRestart.text()).isEqualTo(notes.text());
+    }
+
+    @Test
+    void aNewerFileWithThePathOfAForgottenOneGetsAnotherSplit() throws IOException {
+        read(3_000);
+        notes.markDeleted(Set.of());
+        notes.forgetDeleted(Set.of(), positions);
+        Path newer = Files.writeString(Path.of(split(1)), "new");
+        Path restored = Files.setLastModifiedTime(Files.writeString(Path.of(split(2)), "old"), FileTime.fromMillis(0));
+
+        notes.readmitIfNewer(newer);
+        notes.readmitIfNewer(restored);
+
+        assertThat(notes.hasForgotten(notes.splitOf(newer))).isFalse();
+        assertThat(notes.hasForgotten(notes.splitOf(restored))).isTrue();
     }
 
     @Test

@@ -5,7 +5,6 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.Source;
-import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SourceRequest;
 import java.util.List;
@@ -99,11 +98,6 @@ final class IcebergSource implements Source {
     @Override
     public boolean hasAllCurrentRows() {
         return options.snapshot() == null && options.asOfMillis() == null;
-    }
-
-    @Override
-    public @Nullable SourceProblem problem() {
-        return history.problem(request.table().name(), options.skipped());
     }
 
     @Override

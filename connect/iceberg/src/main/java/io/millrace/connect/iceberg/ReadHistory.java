@@ -1,6 +1,7 @@
 package io.millrace.connect.iceberg;
 
-import io.millrace.dataflow.SourceProblem;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,9 +36,8 @@ final class ReadHistory {
         return finished.get(sequence);
     }
 
-    /** @return whether it is the first of its kind */
-    synchronized boolean missed(String operation, long snapshot, long nowMillis) {
-        return missed.putIfAbsent(operation, new Missed(snapshot, nowMillis)) == null;
+    synchronized void missed(String operation, long snapshot, long nowMillis) {
+        missed.putIfAbsent(operation, new Missed(snapshot, nowMillis));
     }
 
     synchronized boolean hasMissedChanges() {
@@ -45,18 +45,22 @@ final class ReadHistory {
     }
 
     /** @param accepted the operations that the user has chosen to skip */
-    synchronized @Nullable SourceProblem problem(String table, Set<String> accepted) {
-        return missed.entrySet().stream()
-                .filter(each -> !accepted.contains(each.getKey()))
-                .map(each -> new SourceProblem(
-                        "rows of the Iceberg table " + table + " were deleted or replaced (snapshot "
-                                + each.getValue().snapshot() + "), and a streaming read follows only appends",
-                        "Reset the pipeline to read the table as it is now, or accept the difference with '"
-                                + ScanOptions.skipOption(each.getKey()).key() + "' = 'true'.",
-                        each.getValue().sinceMillis(),
-                        false))
-                .findFirst()
-                .orElse(null);
+    synchronized void requireAccepted(String table, Set<String> accepted) {
+        missed.forEach((operation, first) -> {
+            if (!accepted.contains(operation)) {
+                throw refusal(table, operation, first.snapshot());
+            }
+        });
+    }
+
+    static MillraceException refusal(String table, String operation, long snapshot) {
+        return new MillraceException(
+                ErrorCode.DATA,
+                "rows of the Iceberg table " + table + " were deleted or replaced (snapshot " + snapshot
+                        + "), and a streaming read follows only appends",
+                "Reset the pipeline to read the table as it is now, or accept the difference with '"
+                        + ScanOptions.skipOption(operation).key() + "' = 'true'.",
+                null);
     }
 
     /** @param sequence of the last snapshot that is finished at the stored position */

@@ -99,6 +99,7 @@ final class SnapshotReader implements SourceReader {
 
     @Override
     public void run(SplitOutput output) throws InterruptedException {
+        history.requireAccepted(request.table().name(), options.skipped());
         output.open(Map.of(split, position));
         end = output.endOfBatch(split, handedOver);
         try {
@@ -188,13 +189,10 @@ final class SnapshotReader implements SourceReader {
     }
 
     private void missed(String operation, Snapshot snapshot) {
-        if (history.missed(operation, snapshot.snapshotId(), System.currentTimeMillis())
-                && !options.skipped().contains(operation)) {
-            LOG.warn(
-                    "Rows of the Iceberg table were deleted or replaced, which is not followed (table={}, snapshot={}).",
-                    request.table().name(),
-                    snapshot.snapshotId());
+        if (!options.skipped().contains(operation)) {
+            throw ReadHistory.refusal(request.table().name(), operation, snapshot.snapshotId());
         }
+        history.missed(operation, snapshot.snapshotId(), System.currentTimeMillis());
     }
 
     /** The snapshots from the position on, in order. The last one that was finished need not be there any more. */

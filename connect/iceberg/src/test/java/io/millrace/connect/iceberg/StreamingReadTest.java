@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.connect.Reread;
+import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceCoverage;
@@ -111,7 +112,13 @@ class StreamingReadTest {
                 source.createReaders(Map.copyOf(positions)).get(0).run(output);
             } catch (InterruptedException e) {
                 notes = source.notes(positions);
-                problem = source.problem() == null ? null : source.problem().hint();
+                problem = null;
+            } catch (MillraceException e) {
+                notes = source.notes(positions);
+                problem = e.hint();
+                if (!String.valueOf(problem).contains("streaming-skip")) {
+                    throw e;
+                }
             }
         }
         return ids;
@@ -192,25 +199,26 @@ class StreamingReadTest {
     }
 
     @Test
-    void changesThatAreNotFollowedAreAProblemUntilTheyAreAccepted() throws Exception {
+    void changesThatAreNotFollowedStopTheReaderUntilTheyAreAccepted() throws Exception {
         sink.commit(row(1), row(2));
         sink.commit(delete(1));
         assertThat(read()).containsExactly(2);
         assertThat(problem).isNull();
         sink.commit(row(2), row(3));
         sink.commit(row(4));
-        assertThat(read()).containsExactly(4);
+        assertThat(read()).isEmpty();
+        assertThat(problem).contains("streaming-skip-overwrite-snapshots");
+        assertThat(read("streaming-skip-overwrite-snapshots", "true")).containsExactly(4);
         sink.commit(row(5));
-        assertThat(read()).containsExactly(5);
-        assertThat(problem).as("after a restart").contains("streaming-skip-overwrite-snapshots");
+        assertThat(read()).as("its state lacks a snapshot").isEmpty();
         sink.commit(row(6));
-        assertThat(read("streaming-skip-overwrite-snapshots", "true")).containsExactly(6);
+        assertThat(read("streaming-skip-overwrite-snapshots", "true")).containsExactly(5, 6);
         assertThat(problem).isNull();
 
         Table table = load(folder);
         table.manageSnapshots().rollbackTo(table.currentSnapshot().parentId()).commit();
         sink.commit(row(7));
-        assertThat(read("streaming-skip-overwrite-snapshots", "true")).containsExactly(7);
+        assertThat(read("streaming-skip-overwrite-snapshots", "true")).isEmpty();
         assertThat(problem).contains("streaming-skip-delete-snapshots");
     }
 
@@ -219,7 +227,7 @@ class StreamingReadTest {
         ReadHistory history = new ReadHistory();
         history.recall("1 7 4711 overwrite 815 1700000000000");
         assertThat(history.idOf(7)).isEqualTo(4711);
-        assertThat(history.problem("t", Set.of()).message()).contains("snapshot 815");
+        assertThatThrownBy(() -> history.requireAccepted("t", Set.of())).hasMessageContaining("snapshot 815");
         assertThat(history.notes(8)).isEqualTo("1 8 - overwrite 815 1700000000000");
     }
 }

@@ -32,11 +32,12 @@ import org.apache.flink.table.types.logical.MapType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.VarCharType;
 import org.apache.flink.types.Row;
+import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code 'connector' = 'webhook'}: sends every row that is inserted or updated as the body of an HTTP request; rows that
- * go away are not sent. An epoch is delivered when the server has taken or refused each of its rows. As a source, it receives signed requests: see {@link WebhookFeed}.
+ * {@code 'connector' = 'webhook'}: sends every row that is inserted or updated as the body of an HTTP request; a table has to
+ * accept that rows which go away are not sent. An epoch is delivered when the server has taken or refused each of its rows. As a source, it receives signed requests: see {@link WebhookFeed}.
  */
 public final class WebhookConnector extends FedConnector {
     public static final String IDENTIFIER = "webhook";
@@ -51,7 +52,7 @@ public final class WebhookConnector extends FedConnector {
         return Contract.KEYED_SINK
                 .limiting(
                         Clause.ONE_ROW_PER_KEY,
-                        "Deletions are not sent, so the receiver keeps a row that was deleted or whose update it has refused.")
+                        "The receiver keeps a row whose update it has refused, and with `sink.skip-deletes` one that was deleted.")
                 .lacking(Clause.LOST_ROWS, "The destination cannot be read.")
                 .lacking(Clause.READ_BACK, "The destination cannot be read.");
     }
@@ -103,7 +104,20 @@ public final class WebhookConnector extends FedConnector {
         Supplier<Encoder> encoders = Formats.findOr(options, FactoryUtil.FORMAT, "json")
                 .encoders(EncoderRequest.all(request.consumedType()));
         options.withoutEffect(FactoryUtil.SINK_PARALLELISM, "rows are sent one after the other");
+        boolean skipsDeletes = options.get(WebhookOptions.SKIP_DELETES);
         options.checkAllRead();
+        if (!skipsDeletes && request.rowKinds().contains(RowKind.DELETE)) {
+            throw options.wrong(
+                    "the query deletes rows, and a webhook sends no deletions",
+                    "Use an alert, which also says when a row is gone, or accept that with '"
+                            + WebhookOptions.SKIP_DELETES.key() + "' = 'true'.");
+        } else if (!skipsDeletes
+                && !request.insertOnly()
+                && request.table().primaryKey().isEmpty()) {
+            throw options.wrong(
+                    "the query updates rows, and without a key the receiver cannot tell which",
+                    "Declare a PRIMARY KEY, or accept that with '" + WebhookOptions.SKIP_DELETES.key() + "' = 'true'.");
+        }
         return new WebhookSink(read, request.consumedType(), request.table().primaryKey(), encoders);
     }
 

@@ -65,8 +65,13 @@ record WebhookOptions(
             .intType()
             .defaultValue(10_000)
             .withDescription("Rows that may wait for delivery; more hold the pipeline up.");
+    static final ConfigOption<Boolean> SKIP_DELETES = ConfigOptions.key("sink.skip-deletes")
+            .booleanType()
+            .defaultValue(false)
+            .withDescription("Accepts a query that takes rows back, of which the receiver is not told.");
 
-    static final List<ConfigOption<?>> OPTIONAL = List.of(METHOD, TIMEOUT, RETRIES, BACKOFF, MAX_BACKOFF, QUEUE_ROWS);
+    static final List<ConfigOption<?>> OPTIONAL =
+            List.of(METHOD, TIMEOUT, RETRIES, BACKOFF, MAX_BACKOFF, QUEUE_ROWS, SKIP_DELETES);
 
     static WebhookOptions read(TableOptions options) {
         String method = options.get(METHOD).toUpperCase(Locale.ROOT);

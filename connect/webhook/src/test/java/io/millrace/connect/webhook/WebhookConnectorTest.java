@@ -106,6 +106,7 @@ class WebhookConnectorTest {
         options.put("url", "http://127.0.0.1:" + server.getAddress().getPort() + path);
         options.put("retry.backoff", "1 ms");
         options.put("headers.X-Team", "risk");
+        options.put("sink.skip-deletes", "true");
         return options;
     }
 
@@ -118,6 +119,21 @@ class WebhookConnectorTest {
                         "POST risk application/json {\"id\":2}",
                         "POST risk application/json {\"id\":3}");
         assertThat(letters).isEmpty();
+    }
+
+    @Test
+    void aQueryThatTakesRowsBackIsRefusedUnlessTheTableAcceptsThat() {
+        Map<String, String> options = options("/");
+        options.remove("sink.skip-deletes");
+        TableDefinition keyed = new TableDefinition("t", "t", TYPE, List.of("id"), List.of(), options);
+        Set<RowKind> updates = Set.of(RowKind.INSERT, RowKind.UPDATE_AFTER);
+        WebhookConnector connector = new WebhookConnector();
+
+        assertThatThrownBy(() -> sink(options)).hasMessageContaining("sends no deletions");
+        assertThatThrownBy(() -> connector.createSink(
+                        new SinkRequest(RecordedSplits.table(TYPE, options), TYPE, List.of(), updates)))
+                .hasMessageContaining("without a key");
+        connector.createSink(new SinkRequest(keyed, TYPE, List.of(), updates)).close();
     }
 
     @Test

@@ -23,7 +23,7 @@ public final class OptionMeaning {
             "(alert|cache|connection|lookup|retry|sink\\.(batch|buffer-flush|bulk-flush"
                     + "|rolling-policy)|scan\\.topic-partition-discovery)\\..*|(?!fields\\.).*(timeout|parallelism|fetch[.-]size|max-retries)"
                     + "|default-order|millrace\\.inferred|export\\.interval|indexes|heartbeat\\.interval|log\\.(accepted-gap|retention)|monitor-interval|queue\\.rows|reload-interval|requests-per-minute"
-                    + "|retry-num|scan\\.conversions\\.ignore|rows-per-second|sink\\.(after-rollback|commit-interval|maintenance|max-initial-refusals)|streaming-skip-.*");
+                    + "|retry-num|scan\\.conversions\\.ignore|rows-per-second|sink\\.(after-rollback|skip-deletes|commit-interval|maintenance|max-initial-refusals)|streaming-skip-.*");
 
     private static final Pattern CREDENTIAL_IN_URL = Pattern.compile("(?i)[?&;](user|password)=[^&;]*");
 

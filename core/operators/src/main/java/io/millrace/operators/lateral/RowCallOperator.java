@@ -1,16 +1,21 @@
 package io.millrace.operators.lateral;
 
 import io.millrace.data.Batch;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.FailedRow;
+import io.millrace.data.MillraceException;
 import io.millrace.data.Values;
 import io.millrace.dataflow.ExternalCalls;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.Output;
+import io.millrace.dataflow.RefusedCall;
 import io.millrace.dataflow.StatelessOperator;
 import io.millrace.expression.Compiled;
 import io.millrace.expression.CompiledCalc;
 import io.millrace.expression.EvaluationContext;
 import io.millrace.expression.ExpressionCompiler;
+import io.millrace.expression.RowText;
 import io.millrace.expression.user.FunctionRuntime;
 import io.millrace.operators.OperatorEvaluation;
 import io.millrace.plan.ModelPredict;
@@ -42,7 +47,8 @@ public final class RowCallOperator implements StatelessOperator {
     private final RowCall call;
     private final Question question;
     private final ExternalCalls.Settings<Collection<RowData>> settings;
-    private final ExternalCalls.Form<List<FoundRows>> answers;
+    private final ExternalCalls.Form<CallAnswers> answers;
+    private final RowText text;
     private final LateralRows rows;
     private final FunctionRuntime runtime;
     private final List<Batch> batches = new ArrayList<>();
@@ -77,12 +83,14 @@ public final class RowCallOperator implements StatelessOperator {
         }
     }
 
-    private RowCallOperator(CompiledCalc arguments, RowCall call, Question question, FunctionRuntime runtime) {
+    private RowCallOperator(
+            CompiledCalc arguments, RowCall call, Question question, RowText text, FunctionRuntime runtime) {
+        this.text = text;
         this.arguments = arguments;
         this.call = call;
         this.question = question;
         this.settings = question.settings();
-        this.answers = KeptAnswers.found(question.found());
+        this.answers = CallAnswers.form(question.found());
         this.rows = new LateralRows(question.found());
         this.runtime = runtime;
     }
@@ -141,7 +149,8 @@ public final class RowCallOperator implements StatelessOperator {
     private static OperatorFactory factory(
             Question question, RowType inputType, Supplier<RowCall> calls, ExpressionCompiler compiler) {
         Compiled<CompiledCalc> arguments = compiler.compileCalc(inputType, question.arguments(), null);
-        return () -> new RowCallOperator(arguments.newInstance(), calls.get(), question, compiler.functions());
+        RowText text = new RowText(inputType, compiler);
+        return () -> new RowCallOperator(arguments.newInstance(), calls.get(), question, text, compiler.functions());
     }
 
     @Override
@@ -161,7 +170,17 @@ public final class RowCallOperator implements StatelessOperator {
         if (batches.isEmpty()) {
             return;
         }
-        List<FoundRows> found = externalCalls.keep(answers, this::ask);
+        CallAnswers kept = externalCalls.keep(answers, this::ask);
+        for (CallAnswers.Refusal refusal : kept.refusals()) {
+            Batch batch = batches.get(refusal.batch());
+            evaluation.reject(new FailedRow(
+                    batch,
+                    refusal.row(),
+                    refusal.reason(),
+                    text.of(batch, refusal.row()),
+                    new MillraceException(ErrorCode.DATA, refusal.reason())));
+        }
+        List<FoundRows> found = kept.found();
         for (int i = 0; i < batches.size(); i++) {
             Batch joined = found.get(i).join(batches.get(i), question.isLeftJoin());
             if (joined != null) {
@@ -171,7 +190,7 @@ public final class RowCallOperator implements StatelessOperator {
         batches.clear();
     }
 
-    private List<FoundRows> ask() {
+    private CallAnswers ask() {
         List<RowData> asked = new ArrayList<>();
         List<int[]> numbers = new ArrayList<>();
         for (Batch batch : batches) {
@@ -180,11 +199,14 @@ public final class RowCallOperator implements StatelessOperator {
         List<@Nullable Collection<RowData>> results =
                 externalCalls.await(asked.size(), settings, (number, result) -> call.start(asked.get(number), result));
         List<FoundRows> ofBatches = new ArrayList<>();
+        List<CallAnswers.Refusal> refusals = new ArrayList<>();
         for (int i = 0; i < batches.size(); i++) {
             for (int row = 0; row < batches.get(i).size(); row++) {
                 int number = numbers.get(i)[row];
                 Collection<RowData> found = number < 0 ? null : results.get(number);
-                if (found != null) {
+                if (found instanceof RefusedCall refused) {
+                    refusals.add(new CallAnswers.Refusal(i, row, refused.reason()));
+                } else if (found != null) {
                     for (RowData right : found) {
                         rows.add(row, right);
                     }
@@ -192,7 +214,7 @@ public final class RowCallOperator implements StatelessOperator {
             }
             ofBatches.add(rows.take());
         }
-        return ofBatches;
+        return new CallAnswers(ofBatches, refusals);
     }
 
     /** Adds the arguments of a batch's rows; the number of the call of each row, -1 where there is none. */

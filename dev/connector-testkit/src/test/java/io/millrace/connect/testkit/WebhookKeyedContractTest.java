@@ -60,6 +60,8 @@ class WebhookKeyedContractTest extends KeyedSinkContract implements KillContract
                 "webhook",
                 "url",
                 "http://127.0.0.1:" + server.getAddress().getPort() + "/" + name,
+                "sink.skip-deletes",
+                "true",
                 "retry.max-backoff",
                 "100 ms");
     }

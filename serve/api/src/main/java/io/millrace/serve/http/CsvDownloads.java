@@ -75,12 +75,14 @@ final class CsvDownloads {
     /** One response. Writes block while the client does not read; the server's idle timeout ends a client that has stopped. */
     static final class Download {
         private final Context context;
+        private final CsvResponses csv;
         private final StringBuilder buffer = new StringBuilder();
         private boolean isCommitted;
         private boolean isClientGone;
 
         private Download(Context context) {
             this.context = context;
+            this.csv = CsvResponses.of(context);
         }
 
         /** Returns whether rows are wanted, which they are not for HEAD. */
@@ -90,12 +92,12 @@ final class CsvDownloads {
                 commit();
                 return false;
             }
-            buffer.append(CsvResponses.header(columns));
+            buffer.append(csv.header(columns));
             return true;
         }
 
         void add(Stream<JsonNode> row) {
-            buffer.append(CsvResponses.line(row));
+            buffer.append(csv.line(row));
             if (buffer.length() >= BUFFER_CHARS) {
                 flush();
             }

@@ -41,7 +41,7 @@ export async function getIfChanged(url, tag, signal) {
 
 /** All rows of a query as CSV, in a Blob, which browsers keep on disk if it is large. */
 export async function csvOf(sql, parameters) {
-  const answer = await send("/api/sql?format=csv", posting({ sql, parameters, limit: "all" }));
+  const answer = await send("/api/sql?format=spreadsheet", posting({ sql, parameters, limit: "all" }));
   if (!answer.ok) return json(answer);
   return answer.blob().catch(() => {
     throw Object.assign(new Error("The download broke off, so no file was saved."), { hint: "The query failed at a later row, the connection was lost, or the browser has no room for the file. With curl, the last line of the file gives the reason." });

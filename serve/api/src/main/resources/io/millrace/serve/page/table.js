@@ -127,7 +127,7 @@ function buildGrid(table) {
   const scroll = element("div", { class: "grid-scroll", tabindex: "0", role: "region", "aria-label": `Rows of ${table.name}` },
     element("table", { class: "grid data" }, element("thead", {}, element("tr", {}, ...heads)), body));
   const call = command(`curl ${shellWord(`${location.origin}/api/tables/${encodeURIComponent(table.name)}?limit=10`)}`);
-  const download = element("a", { class: "more", href: `/api/tables/${encodeURIComponent(table.name)}?$format=csv&limit=all`, download: `${table.name}.csv`, title: "All rows of the table" }, "Download CSV");
+  const download = element("a", { class: "more", href: `/api/tables/${encodeURIComponent(table.name)}?$format=spreadsheet&limit=all`, download: `${table.name}.csv`, title: "All rows of the table" }, "Download CSV");
   const root = element("div", {}, scroll, element("div", { class: "call" }, call, download));
   return { table: table.name, root, columns, heads, body, rows: new Map(), drawn: null };
 }

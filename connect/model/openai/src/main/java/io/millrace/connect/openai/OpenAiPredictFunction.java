@@ -4,6 +4,7 @@ import io.millrace.connect.ErrorTable;
 import io.millrace.connect.Fault;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.RefusedCall;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -65,17 +66,17 @@ public final class OpenAiPredictFunction extends AsyncPredictFunction {
                     .toList();
         }
         ErrorTable.Entry error = reply.error(isEmptyText);
-        if (error.fault() == Fault.ROW && isEmptyText) {
-            return List.of(row(column -> column.ofFailure(reply)));
-        }
         OpenAiOptions.OnError first = options.get(OpenAiOptions.ON_ERROR);
         OpenAiOptions.OnError last =
                 first == OpenAiOptions.OnError.RETRY ? options.get(OpenAiOptions.AFTER_RETRIES) : first;
         // A restart would only send the same text again, so it takes an option that says so.
         boolean skipsRow = error.fault() == Fault.ROW
-                && first == OpenAiOptions.OnError.RETRY
-                && !options.contains(OpenAiOptions.AFTER_RETRIES);
-        if (last == OpenAiOptions.OnError.FAILOVER && !skipsRow) {
+                && (isEmptyText
+                        || (first == OpenAiOptions.OnError.RETRY && !options.contains(OpenAiOptions.AFTER_RETRIES)));
+        if (last == OpenAiOptions.OnError.FAILOVER && skipsRow && !columns.contains(AnswerColumn.ERROR)) {
+            LOG.warn("Model {} refuses a text, so its row is left out: {}", name, reply.problem());
+            return new RefusedCall("Model " + name + " refuses the text: " + reply.problem());
+        } else if (last == OpenAiOptions.OnError.FAILOVER && !skipsRow) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
                     "Model " + name + " has no answer: " + reply.problem(),

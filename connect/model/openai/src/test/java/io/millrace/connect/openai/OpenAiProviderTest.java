@@ -67,11 +67,15 @@ class OpenAiProviderTest {
     }
 
     @Test
-    void anEmptyTextThatTheServerRefusesGivesNull() throws Exception {
+    void aTextThatTheServerRefusesFailsItsRow() throws Exception {
         server.failures.add(400);
-        assertThat(predict("embeddings", "v ARRAY<FLOAT>", "'dimension' = '2'", ""))
-                .extracting(row -> row.get("v").isNull())
-                .containsExactly(true);
+        Path run = Files.createDirectory(folder.resolve("run"));
+        Files.writeString(run.resolve("in"), "{\"text\": \"\"}\n");
+        String sql = sql("v ARRAY<FLOAT>", "'endpoint' = '" + server.url("embeddings") + "'", run);
+
+        assertThatThrownBy(() -> SqlRun.toEnd("SET 'millrace.on-error' = 'fail';" + sql))
+                .hasMessageContaining("refuses the text")
+                .hasMessageContaining("row=");
     }
 
     @Test

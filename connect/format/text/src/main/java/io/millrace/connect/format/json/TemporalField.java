@@ -103,25 +103,20 @@ final class TemporalField extends JsonField {
             throw wrong.of(cursor.text());
         }
         try {
-            switch (root) {
-                case DATE -> {
-                    return text.date(in, from, to);
-                }
-                case TIME_WITHOUT_TIME_ZONE -> {
-                    return text.time(in, from, to);
-                }
+            return switch (root) {
+                case DATE -> text.date(in, from, to);
+                case TIME_WITHOUT_TIME_ZONE -> text.time(in, from, to);
                 default -> {
-                    if (epochUnit != null && epochUnit.read(cursor.text(), text)) {
-                        return 0;
+                    if (epochUnit == null || !epochUnit.read(cursor.text(), text)) {
+                        int end = dropsOffset ? startOfOffset(in, from, to) : to;
+                        text.readTimestamp(in, from, end, root == LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE);
                     }
-                    int end = dropsOffset ? startOfOffset(in, from, to) : to;
-                    text.readTimestamp(in, from, end, root == LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE);
                     if (text.exceeds(maxDigits)) {
                         throw wrong.of(cursor.text());
                     }
-                    return 0;
+                    yield 0;
                 }
-            }
+            };
         } catch (DateTimeException | ArithmeticException e) {
             throw wrong.of(cursor.text());
         }
