@@ -24,7 +24,7 @@ SELECT g, window_start, window_end, count(*) AS c FROM SESSION(TABLE events PART
 
 -- Patterns
 SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES a.n AS n, b.ts AS ts PATTERN (a b) DEFINE b AS b.n < a.n * 0.9)
-SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES a.n AS n, b.ts AS ts PATTERN (a b) DEFINE b AS b.n < a.n * 0.9)
+SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES a.n AS n, b.ts AS ts AFTER MATCH SKIP PAST LAST ROW PATTERN (a b) DEFINE b AS b.n < a.n * 0.9)
 
 SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES first(a.n) AS f, FINAL last(a.n, 1) AS l, RUNNING sum(a.n) AS s, count(*) AS c, id AS i ONE ROW PER MATCH AFTER MATCH SKIP PAST LAST ROW PATTERN (a{1,3} b+?) WITHIN INTERVAL '40' SECOND DEFINE a AS id < 3 AND count(a.id) < 3, b AS b.id >= 3)
 SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES first(a.n) AS f, FINAL last(a.n, 1) AS l, RUNNING sum(a.n) AS s, count(*) AS c, id AS i ONE ROW PER MATCH AFTER MATCH SKIP PAST LAST ROW PATTERN (a{1,3} b+?) WITHIN INTERVAL '40' SECOND DEFINE a AS id < 3 AND count(a.id) < 3, b AS b.id >= 3)
@@ -33,16 +33,16 @@ SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES co
 SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES COUNT(a.id) AS c, CASE WHEN COUNT(a.id) > 1 THEN COALESCE(LAST(a.n, 1), 9) END AS l, CAST(AVG(CAST(a.id AS DECIMAL(9, 2))) AS DECIMAL(5, 2)) AS v, LISTAGG(CAST(a.id AS STRING)) AS s, CAST(b.id AS STRING) AS p AFTER MATCH SKIP TO FIRST b PATTERN (a+ b) DEFINE a AS a.id < 3, b AS b.id >= 3)
 
 SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES b.id AS i PATTERN (a{,2} {- b -}) DEFINE a AS a.id IN (0, 1, 2), b AS b.ts - first(ts) < interval '20 seconds' AND b.n IS DISTINCT FROM 1 AND (ARRAY[b.id])[1] > 2)
-SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES b.id AS i PATTERN (a{0,2} b) DEFINE a AS a.id < 3, b AS b.ts < FIRST(ts) + INTERVAL '20' SECOND AND (b.n IS NULL OR b.n <> 1) AND b.id > 2)
+SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES b.id AS i AFTER MATCH SKIP PAST LAST ROW PATTERN (a{0,2} b) DEFINE a AS a.id < 3, b AS b.ts < FIRST(ts) + INTERVAL '20' SECOND AND (b.n IS NULL OR b.n <> 1) AND b.id > 2)
 
 SELECT m.* FROM (SELECT ts, n FROM events) e (at, value) MATCH_RECOGNIZE (ORDER BY e.at, value MEASURES start.value AS a, "End".value AS b PATTERN (start "End") DEFINE start AS true) m (x, y)
-SELECT * FROM (SELECT ts, n, COALESCE(n, 99) AS k FROM events) MATCH_RECOGNIZE (ORDER BY ts, k MEASURES a.n AS x, b.n AS y PATTERN (a b) DEFINE a AS TRUE)
+SELECT * FROM (SELECT ts, n, COALESCE(n, 99) AS k FROM events) MATCH_RECOGNIZE (ORDER BY ts, k MEASURES a.n AS x, b.n AS y AFTER MATCH SKIP PAST LAST ROW PATTERN (a b) DEFINE a AS TRUE)
 
 WITH m AS (SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES match_rowtime() AS rt PATTERN (a+ b) DEFINE a AS a.id < 3, b AS b.id >= 3)) SELECT window_start, window_end, count(*) AS c FROM TUMBLE(m, rt, '30 seconds') GROUP BY window_start, window_end
-WITH m AS (SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES match_rowtime() AS rt PATTERN (a+ b) DEFINE a AS a.id < 3, b AS b.id >= 3)) SELECT window_start, window_end, count(*) AS c FROM TUMBLE(TABLE m, DESCRIPTOR(rt), INTERVAL '30' SECOND) GROUP BY window_start, window_end
+WITH m AS (SELECT * FROM events MATCH_RECOGNIZE (PARTITION BY g ORDER BY ts, id MEASURES match_rowtime() AS rt AFTER MATCH SKIP PAST LAST ROW PATTERN (a+ b) DEFINE a AS a.id < 3, b AS b.id >= 3)) SELECT window_start, window_end, count(*) AS c FROM TUMBLE(TABLE m, DESCRIPTOR(rt), INTERVAL '30' SECOND) GROUP BY window_start, window_end
 
 SELECT * FROM events MATCH_RECOGNIZE (ORDER BY ts, id MEASURES coalesce(a.id, -1) AS i PATTERN (a* b) DEFINE a AS a.id < 3 AND (last(a.id, 1) IS NULL OR a.id > last(a.id, 1)), b AS b.id >= 3)
-SELECT * FROM events MATCH_RECOGNIZE (ORDER BY ts, id MEASURES CASE WHEN COUNT(*) > 1 THEN a.id ELSE -1 END AS i PATTERN (a* b) DEFINE a AS a.id < 3 AND (COUNT(*) = 1 OR a.id > last(a.id, 1)), b AS b.id >= 3)
+SELECT * FROM events MATCH_RECOGNIZE (ORDER BY ts, id MEASURES CASE WHEN COUNT(*) > 1 THEN a.id ELSE -1 END AS i AFTER MATCH SKIP PAST LAST ROW PATTERN (a* b) DEFINE a AS a.id < 3 AND (COUNT(*) = 1 OR a.id > last(a.id, 1)), b AS b.id >= 3)
 SELECT match_recognize.a, n final FROM notes match_recognize (a, b)
 SELECT id, n FROM notes
 

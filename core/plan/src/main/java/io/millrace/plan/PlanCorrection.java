@@ -33,6 +33,7 @@ public enum PlanCorrection {
     VALUE_TEXT(10, "the text of json_agg, xpath or a tstzrange differs from PostgreSQL's"),
     TIME_FIELDS(10, "a time lacks its microseconds, or an age is wrong in the hour that the clock repeats"),
     ASOF_NAN(10, "an ASOF JOIN does not take NaN for the greatest value"),
+    OVERLAPPING_MATCHES(10, "the matches of a pattern without AFTER MATCH overlap"),
     COLLATION(10, "text is compared by another collation than in PostgreSQL");
 
     private final int revision;

@@ -83,6 +83,7 @@ public final class StoredFaults {
                     VALUE_TEXT,
                     TIME_FIELDS,
                     ASOF_NAN,
+                    OVERLAPPING_MATCHES,
                     COLLATION -> isNoted;
             case UUID_SPELLING ->
                 fresh.nodes().stream()
