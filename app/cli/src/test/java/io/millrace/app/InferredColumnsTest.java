@@ -63,6 +63,15 @@ class InferredColumnsTest {
     }
 
     @Test
+    void theTopicOfARefusedViewIsCreated() throws Exception {
+        Files.writeString(folder.resolve("sources.sql"), SOURCE.formatted("(items INT)"));
+        Files.writeString(folder.resolve("total.sql"), "CREATE TABLE total AS SELECT SUM(itemz) AS n FROM sales");
+        try (RunningFolder up = new RunningFolder(folder, 1)) {
+            RunningFolder.until("the topic exists", () -> up.text("/api/topics").contains("\"sales\""));
+        }
+    }
+
+    @Test
     void aValueWithMoreDigitsWidensItsColumnAndOneOfAnotherKindDoesNot() throws Exception {
         Files.writeString(folder.resolve("sources.sql"), SOURCE.formatted(""));
         Files.createDirectories(folder.resolve(".millrace/columns"));

@@ -8,14 +8,20 @@ import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.StoredVersions;
+import io.millrace.backbone.BrokerException;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.run.Alignment;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.plan.OnChange;
+import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.StatementNames;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
@@ -284,7 +290,13 @@ public final class ProjectPipelineFactory implements PipelineFactory {
     @Override
     public synchronized @Nullable PlannedScript plan(String name, SqlFile file, boolean thoroughly) {
         editable.requireUsable(name);
-        PlannedScript planned = topics.planOrCreate(name, plans);
+        PlannedScript planned;
+        try {
+            planned = topics.planOrCreate(name, plans);
+        } catch (SqlError e) {
+            createTopicsOfRefused(name, e);
+            throw e;
+        }
         if (planned == null) {
             return null;
         }
@@ -298,6 +310,29 @@ public final class ProjectPipelineFactory implements PipelineFactory {
         outdated.planned(name, planned);
         graph.planned(name, held.afterRollback(name, planned));
         return planned;
+    }
+
+    /** Producers can write to a table while the query that reads it is being corrected. */
+    private void createTopicsOfRefused(String name, SqlError refusal) {
+        ProjectCatalog catalog = plans.catalog();
+        try {
+            Set<String> read = catalog.pipeline(name)
+                    .map(pipeline -> catalog.inputsOf(pipeline, Set.of()).tables())
+                    .orElse(Set.of());
+            for (Definition table : catalog.definitions().relations()) {
+                String tableName = table.place().name().text();
+                if (project.ownsLog()
+                        && read.contains(tableName)
+                        && StatementNames.option(table.create(), "topic").isPresent()) {
+                    topics.create(
+                            name,
+                            DefinedRelations.planStatement(plans, catalog, ClientDdl.readerOf(tableName))
+                                    .sources());
+                }
+            }
+        } catch (MillraceException | BrokerException e) {
+            refusal.addSuppressed(e);
+        }
     }
 
     /** A reader has to know the writers of its tables before it takes anything, so those are planned first. */
