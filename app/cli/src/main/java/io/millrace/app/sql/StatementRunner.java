@@ -301,9 +301,9 @@ public final class StatementRunner implements AutoCloseable {
             collected.close();
             terminal.clearLine();
         }
-        if (query.script().sources().stream().anyMatch(table -> table.options().containsKey("path"))) {
+        if (Endings.ends(query.script(), runtime.traits())) {
             requireReader(rows);
-            deadLetters.requireWholeFiles(rowsRead);
+            deadLetters.requireWholeTables(rowsRead);
         }
         rows.end();
         requireReader(rows);

@@ -40,7 +40,8 @@ public interface FeedOutput {
     }
 
     /**
-     * Records that the source has lost events before they were read. The feed continues, and its tables are unhealthy until they accept the gap.
+     * Records that the source has lost events before they were read. Its readers stop until their tables accept the gap. The feed goes on
+     * to store a position behind it.
      *
      * @param reason which events, as a clause for the user
      */

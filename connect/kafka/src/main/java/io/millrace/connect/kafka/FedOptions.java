@@ -28,8 +28,7 @@ public final class FedOptions {
     public static final ConfigOption<String> ACCEPTED_GAP = ConfigOptions.key("log.accepted-gap")
             .stringType()
             .noDefaultValue()
-            .withDescription(
-                    "The time of a reported gap in the source's events, despite which the table counts as healthy.");
+            .withDescription("The time of a reported gap in the source's events, despite which the table is read.");
 
     static final List<ConfigOption<?>> ALL = List.of(TOPIC, PARTITIONS, RETENTION, ACCEPTED_GAP);
 

@@ -1,6 +1,8 @@
 package io.millrace.connect.kafka;
 
-import io.millrace.dataflow.SourceProblem;
+import io.millrace.connect.feed.FeedReader;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.dataflow.TableDefinition;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -21,18 +23,25 @@ record FeedGap(Instant noticed, String reason) {
         return noticed + " " + reason;
     }
 
+    void stop(FeedReader reader) {
+        MillraceException refusal = refusal(reader.table());
+        if (refusal != null) {
+            reader.refuse(refusal);
+        }
+    }
+
     /** Null if the table accepts it. */
     @Nullable
-    SourceProblem problem(TableDefinition table) {
+    MillraceException refusal(TableDefinition table) {
         String option = FedOptions.ACCEPTED_GAP.key();
         return isAccepted(table.options().get(option))
                 ? null
-                : new SourceProblem(
-                        "Table " + table.name() + " may lack events: " + reason + ".",
+                : new MillraceException(
+                        ErrorCode.DATA,
+                        "Table " + table.name() + " may lack events: " + reason,
                         "Send them again if you can, and have the source keep events longer. Then add '" + option
                                 + "' = '" + noticed + "' to the table.",
-                        noticed.toEpochMilli(),
-                        false);
+                        null);
     }
 
     /** A table can have several feeds, so a time also accepts earlier gaps. */

@@ -12,14 +12,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The topic of a feed. Events go into it in transactions, with the position at which reading resumes: that is the newest value of the
@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
 final class FeedLog implements FeedOutput, AutoCloseable {
     static final String POSITIONS = InternalTopics.FEEDS;
 
-    private static final Logger LOG = LoggerFactory.getLogger(FeedLog.class);
     private static final int DELETED_AT_ONCE = 10_000;
 
     private final NewTopic topic;
@@ -40,6 +39,7 @@ final class FeedLog implements FeedOutput, AutoCloseable {
     private @Nullable StreamLog stream;
     private @Nullable String wholeFrom;
     private volatile @Nullable FeedGap gap;
+    private volatile CountDownLatch positionBehindGap = new CountDownLatch(0);
 
     FeedLog(NewTopic topic, FeedDirectory.Entry feed, String table, ClientProperties properties) {
         this.topic = topic;
@@ -74,7 +74,7 @@ final class FeedLog implements FeedOutput, AutoCloseable {
         if (storedGap != null && position == null) { // of a topic that was deleted
             var unused = writer.write(Map.of(), Collections.singletonMap(FeedGap.key(topic.name()), null));
         } else if (storedGap != null) {
-            gap = FeedGap.parse(storedGap);
+            stopReaders(FeedGap.parse(storedGap));
         }
         return position;
     }
@@ -83,14 +83,30 @@ final class FeedLog implements FeedOutput, AutoCloseable {
     public void reportGap(String reason) throws InterruptedException {
         FeedGap found = new FeedGap(Instant.now().truncatedTo(ChronoUnit.MILLIS), reason);
         var unused = writer.write(Map.of(), Map.of(FeedGap.key(topic.name()), found.text()));
-        gap = found;
-        LOG.warn("The feed of topic {} may lack events: {}.", topic.name(), reason);
+        positionBehindGap = new CountDownLatch(1);
+        stopReaders(found);
     }
 
-    /** From any thread. */
-    @Nullable
-    FeedGap gap() {
-        return gap;
+    private void stopReaders(FeedGap found) {
+        gap = found;
+        readers.get().forEach(found::stop);
+    }
+
+    /** For a reader that joins the feed, from any thread. */
+    void stopAtGap(FeedReader reader) {
+        FeedGap known = gap;
+        if (known != null) {
+            known.stop(reader);
+        }
+    }
+
+    /** A feed that ends before it has stored such a position finds its gap again, under a time that no table has accepted. */
+    void awaitPositionBehindGap(long millis) {
+        try {
+            var unused = positionBehindGap.await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override
@@ -122,6 +138,9 @@ final class FeedLog implements FeedOutput, AutoCloseable {
     public void write(List<FeedEvent> events, @Nullable String position) throws InterruptedException {
         var unused = writer.write(
                 Map.of(topic.name(), events), position == null ? Map.of() : Map.of(topic.name(), position));
+        if (position != null) {
+            positionBehindGap.countDown();
+        }
     }
 
     @Override

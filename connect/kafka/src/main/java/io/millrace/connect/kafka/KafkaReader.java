@@ -345,7 +345,7 @@ final class KafkaReader implements PolledReader {
             }
             return null;
         } catch (KafkaException e) {
-            if (!DamagedEvents.mayBeMeant(e) || !moves.skipDamaged(own)) {
+            if (!DamagedEvents.mayBeMeant(e) || !moves.skipDamaged(own, output)) {
                 throw e;
             }
             return null;

@@ -9,7 +9,6 @@ import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.LastEvent;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.SourceBatch;
-import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.kafka.ConsumerProfile;
@@ -212,14 +211,14 @@ final class KafkaSource implements DecodingSource {
     private void checkKeys(Events events) {
         if (initialRead() == InitialRead.INCOMPLETE) {
             movedKeys.add(events);
+            requireOrderedKeys();
         }
     }
 
-    @Override
-    public @Nullable SourceProblem problem() {
-        return scan.properties().checksKeyPartitions()
-                ? movedKeys.problem(request.table().name())
-                : null;
+    private void requireOrderedKeys() {
+        if (scan.properties().checksKeyPartitions()) {
+            movedKeys.requireNone(request.table().name());
+        }
     }
 
     /** Changes each of its decoders; before it is read. */
@@ -396,6 +395,7 @@ final class KafkaSource implements DecodingSource {
             recalled.keySet().removeIf(restriction.negate());
         }
         movedKeys.report(SplitNotes.topicsWithMovedKeys(notes));
+        requireOrderedKeys();
         incompleteTopics.clear();
         incompleteTopics.addAll(SplitNotes.incompleteTopics(notes));
     }

@@ -1,10 +1,10 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.data.ErrorCode;
 import io.millrace.data.Hashing;
-import io.millrace.dataflow.SourceProblem;
+import io.millrace.data.MillraceException;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that the changes of one key are in several partitions of a topic, as after partitions were added. Kafka orders events only within
@@ -21,7 +21,6 @@ final class MovedKeys {
     private static final int FIRST_CAPACITY = 1 << 8;
 
     private final Set<String> topics = new TreeSet<>();
-    private long sinceMillis;
 
     // An open-addressing table from the hash of a key to its partition. The hash 0 marks a free slot.
     private long[] hashes = new long[0];
@@ -92,9 +91,6 @@ final class MovedKeys {
 
     /** Adds topics in which a key has moved, such as those that were found before a restart. */
     synchronized void report(Set<String> found) {
-        if (topics.isEmpty()) {
-            sinceMillis = System.currentTimeMillis();
-        }
         topics.addAll(found);
     }
 
@@ -102,15 +98,15 @@ final class MovedKeys {
         return Set.copyOf(topics);
     }
 
-    synchronized @Nullable SourceProblem problem(String table) {
-        return topics.isEmpty()
-                ? null
-                : new SourceProblem(
-                        "table " + table + " may have outdated or deleted rows: topic " + String.join(", ", topics)
-                                + " has changes of one key in several partitions, and Kafka does not order these",
-                        "This happens when partitions are added. Write the current rows to a new topic and read that, or accept it with '"
-                                + ClientProperties.PREFIX + PROPERTY + "' = 'false'.",
-                        sinceMillis,
-                        false);
+    synchronized void requireNone(String table) {
+        if (!topics.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    "table " + table + " cannot be read in order: topic " + String.join(", ", topics)
+                            + " has changes of one key in several partitions, and Kafka does not order these",
+                    "This happens when partitions are added. Write the current rows to a new topic and read that, or accept it with '"
+                            + ClientProperties.PREFIX + PROPERTY + "' = 'false'.",
+                    null);
+        }
     }
 }

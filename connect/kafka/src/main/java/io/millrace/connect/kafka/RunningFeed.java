@@ -135,6 +135,10 @@ final class RunningFeed {
         synchronized (RUNNING) {
             RunningFeed running = RUNNING.computeIfAbsent(place, RunningFeed::new);
             running.readers.add(reader);
+            FeedLog log = running.log();
+            if (log != null) {
+                log.stopAtGap(reader);
+            }
             if (running.runner == null || running.readers.stream().anyMatch(FeedSubscription::yields)) {
                 running.chooseRunner();
             }
@@ -147,6 +151,10 @@ final class RunningFeed {
 
     /** Leaves it; whoever took it does so once. */
     void leave(FeedSubscription reader) {
+        FeedLog log = log();
+        if (log != null) {
+            log.awaitPositionBehindGap(STOP_MILLIS);
+        }
         Runner stopped;
         synchronized (RUNNING) {
             readers.remove(reader);
@@ -179,6 +187,11 @@ final class RunningFeed {
         return before;
     }
 
+    private @Nullable FeedLog log() {
+        Runner current = runner;
+        return current == null ? null : current.log;
+    }
+
     private List<FeedSubscription> activeReaders() {
         return readers.stream()
                 .filter(reader -> !reader.hasFailed())
@@ -198,13 +211,7 @@ final class RunningFeed {
     SourceProblem problem(FeedSubscription reader) {
         Runner current = runner;
         SourceProblem outage = current == null ? null : current.outage();
-        if (outage != null) {
-            return outage;
-        }
-        SourceProblem own = reader.problem(current != null && current.isConnected());
-        FeedLog log = current == null ? null : current.log;
-        FeedGap gap = log == null ? null : log.gap();
-        return own != null || gap == null ? own : gap.problem(reader.table());
+        return outage != null ? outage : reader.problem(current != null && current.isConnected());
     }
 
     /** One start of the feed, up to its next failure. */

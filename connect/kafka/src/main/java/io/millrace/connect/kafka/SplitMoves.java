@@ -129,17 +129,23 @@ final class SplitMoves {
     }
 
     /**
-     * Goes on behind events that are damaged.
+     * Goes on behind events that are damaged, if their loss is accepted.
      *
      * @return whether there are any
      */
-    boolean skipDamaged(Fetcher own) throws InterruptedException {
+    boolean skipDamaged(Fetcher own, SplitOutput output) throws InterruptedException {
         boolean isAnyDamaged = false;
         try (DamagedEvents damaged = new DamagedEvents(source, retries)) {
             for (PartitionSplit split : splits.values()) {
                 long from = own.position(split.partition(), KafkaReader.PROBE_TIMEOUT);
                 long to = damaged.firstReadable(split.partition(), from);
                 if (to > from) {
+                    if (!source.isFollowing() && split.firstUnread(output) < to) {
+                        output.lost(
+                                split.name(),
+                                "offsets " + from + " to " + (to - 1) + " of " + split.name()
+                                        + " are damaged on the broker's disk");
+                    }
                     split.skip(damaged.letter(split.partition(), from, to));
                     own.seek(split.partition(), to);
                     isAnyDamaged = true;

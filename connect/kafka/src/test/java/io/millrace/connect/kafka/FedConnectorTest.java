@@ -16,6 +16,7 @@ import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ class FedConnectorTest extends KafkaSourceCase {
         final AtomicInteger running = new AtomicInteger();
         final AtomicBoolean isBroken = new AtomicBoolean();
         final AtomicInteger failuresLeft = new AtomicInteger();
+        final AtomicLong oldest = new AtomicLong();
 
         @Override
         public String identifier() {
@@ -68,6 +70,10 @@ class FedConnectorTest extends KafkaSourceCase {
                 while (true) {
                     if (isBroken.get()) {
                         throw new MillraceException(ErrorCode.DATA, "the meter is broken", null, null);
+                    }
+                    if (next < oldest.get()) {
+                        output.reportGap("readings before " + oldest + " have expired");
+                        next = oldest.get();
                     }
                     List<FeedEvent> events = new ArrayList<>();
                     for (int i = 0; i < 10 && next < end.get(); i++) {
@@ -98,6 +104,10 @@ class FedConnectorTest extends KafkaSourceCase {
     }
 
     private static SourceRequest request(String topic) {
+        return request(topic, Instant.EPOCH.toString());
+    }
+
+    private static SourceRequest request(String topic, String acceptedGap) {
         TableDefinition table = KafkaFixture.table(
                 TYPE,
                 List.of(),
@@ -105,13 +115,18 @@ class FedConnectorTest extends KafkaSourceCase {
                 "meter",
                 "log.topic",
                 topic,
+                "log.accepted-gap",
+                acceptedGap,
                 "properties.bootstrap.servers",
                 broker.bootstrapServers());
         return KafkaFixture.withMetadata(table, List.of("room"), List.of(VarCharType.STRING_TYPE));
     }
 
     private Run run(String topic) throws Exception {
-        SourceRequest request = request(topic);
+        return run(request(topic));
+    }
+
+    private Run run(SourceRequest request) throws Exception {
         return new Run(meter.createSource(request), request.producedType(), Map.of());
     }
 
@@ -128,6 +143,31 @@ class FedConnectorTest extends KafkaSourceCase {
                     .containsExactlyElementsOf(LongStream.range(0, 150)
                             .mapToObj(number -> "+I(" + number + ", n, cellar)")
                             .toList());
+        }
+    }
+
+    @Test
+    void aGapStopsEveryReaderThatHasNotAcceptedIt() throws Exception {
+        try (Run first = run("meter-gap")) {
+            first.awaitRows(100);
+        }
+        meter.oldest.set(120);
+        meter.end.set(150);
+
+        String time;
+        try (Run second = run("meter-gap")) {
+            MillraceException failure = (MillraceException) second.awaitFailure();
+            assertThat(failure).hasMessageContaining("may lack events: readings before 120 have expired");
+            time = String.valueOf(failure.hint()).replaceAll(".*'log.accepted-gap' = '(.*)'.*", "$1");
+        }
+        try (Run restarted = run("meter-gap")) {
+            assertThat(restarted.awaitFailure()).hasMessageContaining("may lack events");
+        }
+        try (Run accepting = run(request("meter-gap", time)).awaitRows(130);
+                Run joining = run("meter-gap")) {
+            assertThat(joining.awaitFailure()).hasMessageContaining("may lack events");
+            meter.end.set(160);
+            accepting.awaitRows(140);
         }
     }
 

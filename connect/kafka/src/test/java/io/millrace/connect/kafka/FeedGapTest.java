@@ -10,13 +10,13 @@ class FeedGapTest {
     private static final String STORED = "2026-01-02T03:04:05.678Z messages 3 to 4 have expired";
 
     @Test
-    void aGapIsAProblemUntilTheTableNamesItsTime() {
+    void aGapIsRefusedUntilTheTableNamesItsTime() {
         FeedGap gap = FeedGap.parse(STORED);
 
         assertThat(gap.text()).isEqualTo(STORED);
-        assertThat(gap.problem(accepting("2025-01-01T00:00:00Z")).hint())
+        assertThat(gap.refusal(accepting("2025-01-01T00:00:00Z")).hint())
                 .contains("'log.accepted-gap' = '2026-01-02T03:04:05.678Z'");
-        assertThat(gap.problem(accepting("2026-01-02T03:04:05.678Z"))).isNull();
+        assertThat(gap.refusal(accepting("2026-01-02T03:04:05.678Z"))).isNull();
     }
 
     private static TableDefinition accepting(String time) {

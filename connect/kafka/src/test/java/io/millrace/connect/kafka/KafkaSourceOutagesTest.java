@@ -147,6 +147,7 @@ class KafkaSourceOutagesTest extends KafkaSourceCase {
                 assertThat(run.deadLetters())
                         .extracting(DeadLetter::offset, DeadLetter::reason)
                         .containsExactly(tuple(1L, "the log is damaged: the events up to offset 3 cannot be read"));
+                assertThat(run.losses()).singleElement().asString().startsWith("offsets 1 to 3 of ");
             }
         }
     }

@@ -4,6 +4,7 @@ import static io.millrace.connect.kafka.KafkaFixture.all;
 import static io.millrace.connect.kafka.KafkaFixture.await;
 import static io.millrace.connect.kafka.KafkaFixture.send;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.connect.kafka.KafkaFixture.Run;
 import io.millrace.dataflow.InitialRead;
@@ -24,7 +25,7 @@ class MovedKeysTest extends KafkaSourceCase {
     }
 
     @Test
-    void onlyAReaderThatCatchesUpReportsIt() throws Exception {
+    void onlyAReaderThatCatchesUpStopsAtIt() throws Exception {
         String topic = newTopic(2);
         upsert(topic, 1, 1);
         upsert(topic, 1, 1);
@@ -32,16 +33,15 @@ class MovedKeysTest extends KafkaSourceCase {
         try (Run early = run(upserts(topic)).awaitRows(3)) {
             await(() -> early.source().initialRead() == InitialRead.COMPLETE);
             upsert(topic, 0, 1);
-            assertThat(early.awaitRows(4).source().problem()).isNull();
+            early.awaitRows(4);
         }
 
-        try (Run late = run(upserts(topic)).awaitRows(4)) {
-            assertThat(late.source().problem())
-                    .asString()
-                    .contains("topic " + topic + " has changes of one key in several partitions");
+        try (Run late = run(upserts(topic))) {
+            assertThat(late.awaitFailure())
+                    .hasStackTraceContaining("topic " + topic + " has changes of one key in several partitions");
         }
         try (Run accepting = run(upserts(topic, "properties.millrace.check-key-partitions", "false"))) {
-            assertThat(accepting.awaitRows(4).source().problem()).isNull();
+            accepting.awaitRows(4);
         }
     }
 
@@ -54,7 +54,7 @@ class MovedKeysTest extends KafkaSourceCase {
         Map<String, List<Long>> ends = Map.of(topic + "-0", List.of(1L), topic + "-1", List.of(1L));
 
         try (Run replay = new Run(source, TYPE, Map.of(), Set.of(), ends).awaitRows(2)) {
-            assertThat(replay.source().problem()).isNull();
+            assertThat(replay.rows()).hasSize(2);
         }
     }
 
@@ -62,9 +62,7 @@ class MovedKeysTest extends KafkaSourceCase {
     void itIsStoredWithTheState() throws Exception {
         String stored = "users-0 3Fh1aXgsQ0WJb5b7q2Jc7g 0 read=0,0,0,\n~users\n";
         try (Source source = KafkaConnector.ofUpserts().createSource(all(upserts("users")))) {
-            source.recall(stored);
-
-            assertThat(source.problem()).asString().contains("topic users");
+            assertThatThrownBy(() -> source.recall(stored)).hasMessageContaining("topic users");
             assertThat(source.notes(Map.of())).endsWith("~users\n");
             assertThat(SplitNotes.read(stored)).containsOnlyKeys("users-0");
         }

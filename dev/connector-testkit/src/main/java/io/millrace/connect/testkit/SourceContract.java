@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.connect.Clause;
 import io.millrace.connect.kafka.DefaultBroker;
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.ChangedInputException;
 import io.millrace.engine.NativePipeline;
@@ -158,8 +159,7 @@ public abstract class SourceContract {
                             || sink.rows().stream()
                                     .anyMatch(row -> row.value(1) instanceof Integer sum && sum == total));
             MillraceException failure = pipeline.failure();
-            if (failure != null
-                    && !(failure instanceof UnusableStateException || failure instanceof ChangedInputException)) {
+            if (failure != null && failure.code() != ErrorCode.DATA) {
                 throw failure;
             }
             return failure != null || run.hasSourceProblem();

@@ -5,13 +5,13 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.DeadLetters;
+import io.millrace.kafka.InternalTopics;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +29,8 @@ public final class DeadLetterReport implements DeadLetters {
     private final Map<String, Kind> uncomputed = new LinkedHashMap<>();
     private final Map<String, Kind> refused = new LinkedHashMap<>();
 
+    private boolean lacksRowOfTable;
+
     /** Letters whose reasons begin alike. */
     private record Kind(DeadLetter first, long count) {}
 
@@ -45,6 +47,9 @@ public final class DeadLetterReport implements DeadLetters {
         synchronized (this) {
             for (DeadLetter letter : letters) {
                 Map<String, Kind> kinds = letter.isUncomputed() ? uncomputed : isRefused(letter) ? refused : unread;
+                lacksRowOfTable |= letter.isUncomputed()
+                        ? isFile(letter) || letter.origin().startsWith(InternalTopics.SERVED_PREFIX)
+                        : isFile(letter) && !isRefused(letter);
                 kinds.merge(
                         letter.kind(),
                         new Kind(letter, 1),
@@ -82,10 +87,9 @@ public final class DeadLetterReport implements DeadLetters {
         }
     }
 
-    /** Fails if a line of a file was left out. An event of a topic cannot be corrected, but a file can. */
-    public synchronized void requireWholeFiles(long rowsRead) {
-        if (Stream.concat(unread.values().stream(), uncomputed.values().stream())
-                .anyMatch(kind -> isFile(kind.first()))) {
+    /** Fails if a line of a file or a row of a table was left out. Unlike an event of a topic, these can be corrected. */
+    public synchronized void requireWholeTables(long rowsRead) {
+        if (lacksRowOfTable) {
             throw new MillraceException(
                     ErrorCode.DATA,
                     text(rowsRead),

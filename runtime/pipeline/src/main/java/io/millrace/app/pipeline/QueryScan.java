@@ -256,6 +256,11 @@ public final class QueryScan implements Scannable.Scan {
         if (failure != null) {
             throw failure(name, failure);
         }
+        try {
+            deadLetters.requireWholeTables(pipeline.rowsIn());
+        } catch (MillraceException e) {
+            throw failure(name, e);
+        }
         return null;
     }
 

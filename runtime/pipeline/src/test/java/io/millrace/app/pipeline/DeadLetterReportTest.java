@@ -70,4 +70,15 @@ class DeadLetterReportTest {
 
         assertThat(kept).hasSize(1);
     }
+
+    @Test
+    void aQueryMayLackAnEventOfATopicButNoRowOfATable() throws Exception {
+        DeadLetterReport letters = new DeadLetterReport(null);
+        letters.accept(List.of(new DeadLetter(new byte[0], "sales", 0, 7, 0, "a / b failed").asUncomputed()));
+        letters.requireWholeTables(1);
+
+        letters.accept(
+                List.of(new DeadLetter(new byte[0], "millrace.served.lots", 0, 7, 0, "a / b failed").asUncomputed()));
+        assertThatThrownBy(() -> letters.requireWholeTables(1)).hasMessageContaining("2 rows were left out");
+    }
 }
