@@ -295,7 +295,8 @@ class PostgresDialectTest {
             })
     void bothDialectsGetTheSamePattern(String clauses) {
         String sql = "SELECT * FROM plain MATCH_RECOGNIZE (ORDER BY ts MEASURES a.id AS x " + clauses + ")";
-        String spelledOut = sql.replaceAll("prev\\(((b\\.)?id)", "PREV(LAST($1, 0)");
+        String spelledOut = sql.replaceAll("prev\\(((b\\.)?id)", "PREV(LAST($1, 0)")
+                .replace(" PATTERN ", " AFTER MATCH SKIP PAST LAST ROW PATTERN ");
         assertThat(pattern(query(sql)))
                 .hasSize(1)
                 .isEqualTo(pattern(throughView(sql)))
