@@ -43,6 +43,7 @@ class ManualTextTest {
     /** Keys that Millrace writes into its own plans. */
     private static final Set<String> INTERNAL_OPTIONS = Set.of(
             "millrace.drop-offsets",
+            "millrace.exact",
             "millrace.internal.corrections",
             "millrace.internal.decorrelated-by-flink",
             "millrace.internal.retain-results",
