@@ -26,6 +26,8 @@ class ErrorsInRowsTest {
             CREATE MATERIALIZED VIEW pairs AS SELECT a.item, b.item AS other
             FROM stock a JOIN stock b ON a.item = b.item + 1 AND a.cents / b.qty > 0;
             CREATE MATERIALIZED VIEW bars AS SELECT item, repeat('0123456789', qty) AS bar FROM stock;
+            CREATE MATERIALIZED VIEW steps AS SELECT item, n FROM stock, generate_series(1, 2, qty) n;
+            CREATE MATERIALIZED VIEW parts AS SELECT item, n FROM stock, unnest(ARRAY[cents / qty]) n;
             CREATE MATERIALIZED VIEW items AS SELECT count(*) AS prices FROM stock;
             CREATE MATERIALIZED VIEW ratios AS SELECT qty, %s AS ratio FROM stock GROUP BY qty;
             CREATE TABLE audit (id int PRIMARY KEY, cents bigint)
@@ -38,9 +40,10 @@ class ErrorsInRowsTest {
 
     @Test
     void readsFailAndSinksWaitThroughAKillAndAnEdit() throws Exception {
-        Map<String, Long> all = Map.of("prices", 2L, "pairs", 2L, "bars", 1L, "ratios", 1L, "audit", 2L);
+        Map<String, Long> all =
+                Map.of("prices", 2L, "pairs", 2L, "bars", 1L, "ratios", 1L, "audit", 2L, "steps", 2L, "parts", 2L);
         write(STOCK.formatted("max(cents) / qty"));
-        try (RunningFolder up = RunningFolder.inChildJvm(folder, 7);
+        try (RunningFolder up = RunningFolder.inChildJvm(folder, 9);
                 PortScript port = readingOwnWrites(up)) {
             port.run("INSERT INTO stock VALUES (1, 10, 2)");
             RunningFolder.until("the sink has the total", () -> audited(up).contains("5"));
@@ -57,7 +60,7 @@ class ErrorsInRowsTest {
             assertThat(up.text("/api/tables/prices/1")).contains("failing_rows");
             awaitCounts(up, all);
         }
-        try (RunningFolder up = new RunningFolder(folder, 7);
+        try (RunningFolder up = new RunningFolder(folder, 9);
                 PortScript port = readingOwnWrites(up)) {
             up.addReplica();
             awaitCounts(up, all);
@@ -73,6 +76,7 @@ class ErrorsInRowsTest {
                     .contains("1 row fails");
             assertThat(port.run("UPDATE stock SET qty = 3 WHERE item = 2;; TABLE highest;; TABLE pairs"))
                     .isEqualTo("1 [200] [2|1, 3|2]");
+            assertThat(port.run("TABLE parts;; SELECT count(*) FROM steps")).isEqualTo("[1|10, 2|200, 3|2] [4]");
             assertThat(port.run("TABLE bars")).contains("1 row fails");
             assertThat(port.run("DELETE FROM stock WHERE item = 3;; SELECT count(*) FROM bars"))
                     .isEqualTo("1 [2]");

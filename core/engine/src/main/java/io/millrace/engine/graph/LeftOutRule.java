@@ -2,6 +2,7 @@ package io.millrace.engine.graph;
 
 import io.millrace.plan.Calc;
 import io.millrace.plan.ChangelogNormalize;
+import io.millrace.plan.Correlate;
 import io.millrace.plan.GlobalGroupAggregate;
 import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.Join;
@@ -88,6 +89,7 @@ public sealed interface LeftOutRule {
         } else if (node instanceof TableSourceScan scan && operator.name().equals("WatermarkAssigner")) {
             return KeyedChangelogs.isNormalized(sound.plan(), scan) ? byKey(scan, keys) : ofRows(scan, sound, keys);
         } else if (node instanceof Calc
+                || node instanceof Correlate
                 || node instanceof TemporalFilter
                 || node instanceof WatermarkAssigner
                 || node instanceof Sink) {

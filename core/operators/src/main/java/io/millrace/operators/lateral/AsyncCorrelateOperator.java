@@ -19,7 +19,6 @@ import io.millrace.plan.spec.JoinType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +80,10 @@ public final class AsyncCorrelateOperator implements StatelessOperator {
 
     @Override
     public void process(int input, Batch batch, Output output) {
-        pending.add(batch, Objects.requireNonNull(operands.apply(batch, evaluation)));
+        Batch values = operands.apply(batch, evaluation);
+        if (values != null) {
+            pending.add(Operands.computedRows(batch, operands, values), values);
+        }
     }
 
     @Override
