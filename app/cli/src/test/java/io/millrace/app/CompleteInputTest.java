@@ -135,6 +135,46 @@ class CompleteInputTest {
         }
     }
 
+    @Test
+    @Tag("extended")
+    @Tag("cluster")
+    void aJobWaitsForCorrectionsAndForItsSources(@TempDir Path state) throws Exception {
+        try (PostgresServer postgres = PostgresServer.start("wal_level=logical");
+                FlinkProcesses flink = FlinkProcesses.start(state)) {
+            postgres.execute(
+                    "CREATE TABLE orders (id int PRIMARY KEY, pieces int, due timestamptz); INSERT INTO orders VALUES (0, 1, NULL), (9, 2, NULL)");
+            write("CREATE TABLE orders (id int PRIMARY KEY, pieces int, due timestamptz) "
+                    + CDC.formatted(postgres.port(), "orders")
+                    + "CREATE MATERIALIZED VIEW total AS SELECT sum(100 / pieces) AS cents FROM orders;"
+                    + "CREATE MATERIALIZED VIEW late AS SELECT id FROM orders WHERE due < now();");
+            Instant due;
+            String port;
+            try (RunningFolder up = new RunningFolder(folder, 2)) {
+                port = up.place().broker().replaceFirst(".*:", "");
+                up.awaitRows("total", "150");
+                CommandRun.succeed("deploy", folder.toString(), "--to", flink.place());
+
+                postgres.execute("UPDATE orders SET pieces = 0 WHERE id = 0");
+                RunningFolder.until(
+                        "reads fail", () -> up.text("/api/tables/total").contains("1 row fails"));
+                postgres.execute("UPDATE orders SET pieces = 5 WHERE id = 0");
+                up.awaitRows("total", "70");
+                assertThat(values(up, "millrace.served.total")).noneMatch(row -> row.contains(":50"));
+
+                due = Instant.now().plusSeconds(20);
+                postgres.execute("INSERT INTO orders SELECT n, 100, '" + due + "' FROM generate_series(1, 2) n");
+                up.awaitRows("total", "72");
+            }
+            // The job runs on, but gets no changes of the database without the server.
+            postgres.execute("DELETE FROM orders WHERE id = 1");
+            RunningFolder.until("the deadline has passed", () -> Instant.now().isAfter(due));
+            try (RunningFolder up = new RunningFolder(folder, started -> true, "--broker-port", port)) {
+                up.awaitRows("late", "2");
+                assertThat(values(up, "millrace.served.late")).containsExactly("{\"id\":2}");
+            }
+        }
+    }
+
     private void write(String sql) throws Exception {
         Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\n");
         Files.writeString(folder.resolve("shop.sql"), sql);

@@ -249,17 +249,18 @@ final class MovingProject implements AutoCloseable {
     /**
      * While transfers arrive, each statement sees the books at one point. They must not be split between two places.
      *
-     * <p>A pipeline that has just resumed shows its first rows before it publishes its first point, and reads warn in between. So the
-     * reads count from the first one without a warning.
+     * <p>Reads are refused until a pipeline that has just resumed has published its first point. So the
+     * reads count from the first one that is not refused.
      */
     void assertAtOnePoint(int reads) throws Exception {
-        RunningFolder.until("the books are read without a warning", () -> {
-            Result books = query(BOOKS);
-            if (books.warning() != null) {
+        RunningFolder.until("the books are read", () -> {
+            try {
+                assertBalanced(query(BOOKS));
+                return true;
+            } catch (SQLException e) {
+                assertThat(e.getSQLState()).as(e.getMessage()).isEqualTo("55000");
                 return false;
             }
-            assertBalanced(books);
-            return true;
         });
         for (int read = 1; read < reads; read++) {
             TimeUnit.MILLISECONDS.sleep(30);

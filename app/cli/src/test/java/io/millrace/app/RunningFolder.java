@@ -84,7 +84,8 @@ public final class RunningFolder implements AutoCloseable {
         this.folder = folder;
         System.setProperty("millrace.cache", CommandRun.cache().toString());
         boolean hasPort = List.of(options).contains("--port");
-        boolean hasBroker = List.of(options).contains("--broker");
+        boolean hasBroker =
+                List.of(options).contains("--broker") || List.of(options).contains("--broker-port");
         thread = new Thread(() -> main.accept(Stream.concat(
                         Stream.of(
                                 "up",

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +58,9 @@ public final class Conductor implements AutoCloseable {
     private boolean isReady;
     private boolean isWhole = true;
     private boolean hasSentLast;
+    /** The time up to which the epochs so far are known to have all input. */
+    private long completeMillis = Long.MIN_VALUE;
+
     private long begunNanos = System.nanoTime();
     private long periodNanos;
     private long lastGapNanos = MAX_PERIOD_NANOS;
@@ -148,6 +152,13 @@ public final class Conductor implements AutoCloseable {
         for (int index = 0; index < plan.size(); index++) {
             pipelines.get(index).take(ended.of(index));
         }
+        if (tick.kind() == Tick.Kind.RUN && isWhole) {
+            InputCut reached = tick.cut();
+            long ofCut = reached == null
+                    ? Long.MAX_VALUE
+                    : Objects.requireNonNullElse(reached.completeMillis(), Long.MIN_VALUE);
+            completeMillis = Math.min(ofCut, ended.input().completeMillis());
+        }
         long rows = tick.kind() == Tick.Kind.RUN ? ended.input().mostRows() : 0;
         periodNanos = rows == 0 ? MAX_PERIOD_NANOS : Math.min(MAX_PERIOD_NANOS, lastGapNanos * TARGET_ROWS / rows);
     }
@@ -176,8 +187,7 @@ public final class Conductor implements AutoCloseable {
         } else if (hasSentLast || isHeld) {
             return withoutEpoch(Tick.Kind.DELIVER);
         }
-        state = new State(
-                state.epoch() + 1, Math.max(state.clockMillis(), System.currentTimeMillis()), state.imported());
+        state = new State(state.epoch() + 1, nextClockMillis(), state.imported());
         // Readers go first, so that they have the rows in a topic before those that its writer computes from its own
         // backlog.
         int backlogOf = IntStream.range(0, plan.size())
@@ -201,6 +211,13 @@ public final class Conductor implements AutoCloseable {
                 backlogOf,
                 hasSentLast,
                 order.getAndSet(null));
+    }
+
+    /** Where results depend on the clock, it does not pass the time up to which the input is complete. */
+    private long nextClockMillis() {
+        long now = System.currentTimeMillis();
+        boolean waits = plan.followsClock() && state.clockMillis() != Long.MIN_VALUE;
+        return Math.max(state.clockMillis(), waits ? Math.min(now, completeMillis) : now);
     }
 
     private Tick withoutEpoch(Tick.Kind kind) {

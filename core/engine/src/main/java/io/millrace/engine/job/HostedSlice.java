@@ -132,6 +132,16 @@ final class HostedSlice implements AutoCloseable {
         return fill != null && tick.epoch() <= fill.epochs();
     }
 
+    /** See {@link SliceInput#completeMillis}; Long.MAX_VALUE if no result waits for that. */
+    long completeMillis() {
+        if (input == null || isCandidate() || !plan.followsClock()) {
+            return Long.MAX_VALUE;
+        }
+        Set<Integer> ungated = new TreeSet<>(ownSources);
+        plan.gatedSources(pipeline).forEach(source -> ungated.remove(source.index()));
+        return ungated.isEmpty() ? Long.MAX_VALUE : input.completeMillis(ungated);
+    }
+
     GraphSlice slice() {
         return slice;
     }

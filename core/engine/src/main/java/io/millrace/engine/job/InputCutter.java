@@ -3,6 +3,7 @@ package io.millrace.engine.job;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceProblem;
+import io.millrace.engine.align.AcknowledgedInput;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.align.DatabaseInput;
 import io.millrace.engine.align.Member;
@@ -12,6 +13,8 @@ import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.CloseSteps;
 import io.millrace.engine.run.DatabaseSources;
+import io.millrace.engine.run.InputProbe;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +40,9 @@ public final class InputCutter implements AutoCloseable {
 
     private static final long DISCOVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The clock of a job that follows it moves in such steps. */
+    private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final JobPlan plan;
     private final Timeline timeline;
     private final List<Input> inputs = new ArrayList<>();
@@ -51,6 +57,10 @@ public final class InputCutter implements AutoCloseable {
     private final DatabaseSources databases;
     private final Member member;
 
+    private final InputProbe<AcknowledgedInput> probe;
+    private @Nullable Cut lastCut;
+    private @Nullable Long completeMillis;
+    private long probedNanos;
     private List<DatabaseInput> databaseInputs = List.of();
     private boolean hasStarted;
     private long discoveredNanos;
@@ -120,6 +130,7 @@ public final class InputCutter implements AutoCloseable {
         this.databases = new DatabaseSources(sources);
         this.member = timeline.join(new Member.Setup(
                 "input of " + job, tableSources, Map.of(), job, check, Integer.MAX_VALUE, () -> {}, Map::of));
+        this.probe = new InputProbe<>(job, InstantSource.system(), member::acknowledgedInput, () -> {});
     }
 
     /**
@@ -180,14 +191,19 @@ public final class InputCutter implements AutoCloseable {
                 discover(inputs.get(index));
             }
         }
-        Cut cut = member.next(splits(gated), Set.of(), false);
+        Cut next = member.next(splits(gated), Set.of(), false);
+        if (next != null) {
+            take(next, gated);
+        }
+        Cut cut = lastCut;
         if (cut == null) {
             return null;
         }
-        cut.limits().forEach((split, end) -> inputs.get(split.source()).ends.put(split.split(), end));
-        cut.watermarks().forEach((index, millis) -> inputs.get(index).watermarkMillis = millis);
-        member.completed(cut, splits(gated), Set.of());
-        member.committed(cut, Map.of(), Map.of());
+        boolean hasTimePassed = followProbe(cut);
+        if (next == null && !hasTimePassed) {
+            return null;
+        }
+
         List<InputCut.SourceCut> now = Stream.concat(
                         gated.stream()
                                 .map(inputs::get)
@@ -197,12 +213,37 @@ public final class InputCutter implements AutoCloseable {
                 .toList();
         // Most cuts of a quiet project take nothing new. The job keeps the last one, which then stands for the newer
         // points.
-        boolean isNew = lastNumber == 0 || !now.equals(lastSources);
+        boolean isNew = lastNumber == 0 || hasTimePassed || !now.equals(lastSources);
         lastSources = now;
         lastNumber += isNew ? 1 : 0;
         issued.put(lastNumber, new Issued(cut, cut.isAtBoundaries() && member.hasTakenCaughtUpTables()));
         issued.headMap(lastNumber - MAX_REMEMBERED).clear();
-        return isNew ? new InputCut(idPrefix + lastNumber, now) : null;
+        return isNew ? new InputCut(idPrefix + lastNumber, now, completeMillis) : null;
+    }
+
+    private void take(Cut cut, List<Integer> gated) {
+        cut.limits().forEach((split, end) -> inputs.get(split.source()).ends.put(split.split(), end));
+        cut.watermarks().forEach((index, millis) -> inputs.get(index).watermarkMillis = millis);
+        member.completed(cut, splits(gated), Set.of());
+        member.committed(cut, Map.of(), Map.of());
+        lastCut = cut;
+    }
+
+    /** Returns whether the cut is complete up to a later time than before. A halted source is complete up to none. */
+    private boolean followProbe(Cut cut) {
+        InputProbe.Answer<AcknowledgedInput> answer = probe.answer();
+        if (answer != null && answer.ends().isIncludedIn(cut)) {
+            probe.end();
+            completeMillis = haltedSources.isEmpty() ? answer.atMillis() : Long.MIN_VALUE;
+            return true;
+        }
+        boolean isDue = completeMillis == null
+                || (plan.followsClock() && haltedSources.isEmpty() && System.nanoTime() - probedNanos >= PROBE_NANOS);
+        if (isDue && !probe.isOpen()) {
+            probedNanos = System.nanoTime();
+            probe.start();
+        }
+        return false;
     }
 
     /** A table whose writer has no points is read like any other topic. */
@@ -294,7 +335,7 @@ public final class InputCutter implements AutoCloseable {
 
     @Override
     public void close() {
-        List<Runnable> steps = new ArrayList<>(List.of(databases::close, () -> member.close(false)));
+        List<Runnable> steps = new ArrayList<>(List.of(probe::close, databases::close, () -> member.close(false)));
         inputs.forEach(input -> steps.add(input.source::close));
         CloseSteps.runAll(steps);
     }

@@ -247,6 +247,27 @@ public final class JobPlan {
         return IntStream.range(0, size()).anyMatch(index -> !gatedSources(index).isEmpty());
     }
 
+    /** Whether its clock has to wait for its sources, since results depend on it. */
+    boolean followsClock() {
+        return graphs.stream().anyMatch(Graph::followsClock);
+    }
+
+    /** Whether readers see a pipeline's results, and a later change can take those back. */
+    boolean revisesResults(int pipeline) {
+        return !pipeline(pipeline).isCandidate() && graph(pipeline).revisesResults();
+    }
+
+    /** Whether one such pipeline begins without state, and a commit of any size fits all sinks. Served tables and topics stage their rows in files. */
+    boolean loadsResults() {
+        return IntStream.range(0, size())
+                        .anyMatch(index -> revisesResults(index)
+                                && pipeline(index).position().epoch() == 0)
+                && IntStream.range(0, size())
+                        .allMatch(index -> collectedSinks(index).stream()
+                                .allMatch(sink -> sink.sink().isDivisible()
+                                        || pipeline(index).tables().written().containsKey(sink.table())));
+    }
+
     /** A source that the caller may read, and has to close. */
     public Source createSource(GraphNode.SourceNode node) {
         return node.source() instanceof TemplateConnectors.SourceTemplate template ? template.create() : node.source();

@@ -21,8 +21,20 @@ record Report(Input input, Map<Integer, OfPipeline> pipelines) {
      * @param isAligned whether all readers of a partition are at the same offset
      * @param haveCandidatesCaughtUp whether they are about as far as the other pipelines
      * @param mostRows the most that one source has given in this epoch
+     * @param completeMillis the time up to which it has taken all events of the sources that are not gated; only if the job follows the clock
      */
-    record Input(boolean isReady, boolean isWhole, boolean isAligned, boolean haveCandidatesCaughtUp, long mostRows) {
+    record Input(
+            boolean isReady,
+            boolean isWhole,
+            boolean isAligned,
+            boolean haveCandidatesCaughtUp,
+            long mostRows,
+            long completeMillis) {
+        /** Of a task that reads no source. */
+        Input(boolean isReady, boolean isWhole, boolean isAligned, boolean haveCandidatesCaughtUp, long mostRows) {
+            this(isReady, isWhole, isAligned, haveCandidatesCaughtUp, mostRows, Long.MAX_VALUE);
+        }
+
         static final Input NONE = new Input(true, true, true, true, 0);
 
         /** Of an epoch that reads a {@link LinkBacklog}: its tables disagree, and the next one follows at once. */
@@ -34,7 +46,8 @@ record Report(Input input, Map<Integer, OfPipeline> pipelines) {
                     isWhole && other.isWhole,
                     isAligned && other.isAligned,
                     haveCandidatesCaughtUp && other.haveCandidatesCaughtUp,
-                    Math.max(mostRows, other.mostRows));
+                    Math.max(mostRows, other.mostRows),
+                    Math.min(completeMillis, other.completeMillis));
         }
     }
 

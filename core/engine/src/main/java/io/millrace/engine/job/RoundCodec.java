@@ -76,6 +76,7 @@ final class RoundCodec {
         out.writeBoolean(report.input().isAligned());
         out.writeBoolean(report.input().haveCandidatesCaughtUp());
         out.writeNumber(report.input().mostRows());
+        out.writeNumber(report.input().completeMillis());
         writeMap(report.pipelines(), out, own -> {
             writeSet(own.openSources(), out);
             writeSet(own.unreadSources(), out);
@@ -91,7 +92,12 @@ final class RoundCodec {
         RecordReader in = new RecordReader(Message.rest(bytes));
         return new Report(
                 new Report.Input(
-                        in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readNumber()),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        in.readNumber(),
+                        in.readNumber()),
                 readMap(
                         in,
                         () -> new Report.OfPipeline(

@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.data.Batch;
 import io.millrace.data.BatchCodec;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -16,6 +17,7 @@ import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.CloseSteps;
 import io.millrace.engine.run.FailedEvents;
+import io.millrace.engine.run.NetOutput;
 import io.millrace.engine.run.TableCalls;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,13 +184,13 @@ final class SinkWriters implements AutoCloseable {
             }
         }
         for (Writer writer : writers.values()) {
-            for (PendingOutput.Entry entry : entries) {
-                if (entry.pipeline() == index
-                        && entry.sink() == writer.node.index()
-                        && entry.epoch() > writer.delivered) {
-                    encoder(writer).write(codec.decode(entry.content()));
-                }
-            }
+            write(
+                    writer,
+                    entries.stream()
+                            .filter(entry -> entry.pipeline() == index
+                                    && entry.sink() == writer.node.index()
+                                    && entry.epoch() > writer.delivered)
+                            .toList());
             StagedOutput staged = writer.encoder == null ? null : writer.encoder.stage();
             if (staged != null || (writer.standsForOthers && epoch > writer.delivered)) {
                 commits.add(TableCalls.write(
@@ -205,6 +207,23 @@ final class SinkWriters implements AutoCloseable {
             writer.watermarkMillis =
                     hasEnded ? Watermarks.END_OF_INPUT : time.combined(writer.watermarkMillis, () -> false);
             call(writer, () -> writer.sink.advanceTime(writer.watermarkMillis, clockMillis));
+        }
+    }
+
+    /** The results between the epochs of a commit need not have been the query's answer, so they are left out. */
+    private void write(Writer writer, List<PendingOutput.Entry> entries) {
+        Stream<Batch> changes = entries.stream().map(entry -> codec.decode(entry.content()));
+        GraphNode.SinkRows rows = writer.node.rows();
+        if (rows.isInsertOnly()
+                || entries.isEmpty()
+                || entries.get(0).epoch() == entries.get(entries.size() - 1).epoch()) {
+            changes.forEachOrdered(batch -> encoder(writer).write(batch));
+        } else {
+            boolean hasOnlyLastChanges = pipeline.tables().folded().contains(writer.node.table());
+            NetOutput.fold(
+                    hasOnlyLastChanges ? new GraphNode.SinkRows(rows.type(), rows.key(), false) : rows,
+                    changes,
+                    batch -> encoder(writer).write(batch));
         }
     }
 

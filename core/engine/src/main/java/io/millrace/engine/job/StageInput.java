@@ -53,10 +53,12 @@ final class StageInput {
         boolean haveCandidatesCaughtUp = align(goals) && !isAnyFilling;
         Set<Goal> partial = take(goals);
         boolean isWhole = true;
+        long completeMillis = Long.MAX_VALUE;
         long mostRows = isAnyFilling ? Long.MAX_VALUE : 0;
         for (Goal goal : goals) {
             mostRows = Math.max(mostRows, goal.input().feed(goal.slice().slice()));
             boolean isCandidate = goal.slice().isCandidate();
+            completeMillis = Math.min(completeMillis, goal.slice().completeMillis());
             haveCandidatesCaughtUp &=
                     !isCandidate || goal.input().unreadSources().isEmpty();
             if (partial.contains(goal)) {
@@ -69,7 +71,7 @@ final class StageInput {
                                 goal.slice().slice().advanceWatermark(source.source(), source.watermarkMillis()));
             }
         }
-        return new Report.Input(true, isWhole, areAligned(goals), haveCandidatesCaughtUp, mostRows);
+        return new Report.Input(true, isWhole, areAligned(goals), haveCandidatesCaughtUp, mostRows, completeMillis);
     }
 
     private static List<Goal> goals(Collection<HostedSlice> slices, List<InputCut.SourceCut> cuts) {

@@ -163,7 +163,7 @@ public final class Tail extends JobTask {
         }
         if (switches.isEmpty() || exports) {
             open();
-            if (restored.epoch() > 0 && (restored.isWhole() || exports)) {
+            if (restored.epoch() > 0 && (restored.mayDeliver(plan) || exports)) {
                 deliver(orders.describe(0, restored));
             }
             thread.await();
@@ -255,13 +255,15 @@ public final class Tail extends JobTask {
         }
         checkpoints.headMap(id, true).clear();
         TailCheckpoint checkpoint = newest.getValue().checkpoint();
-        boolean isDue = checkpoint.isWhole() && checkpoint.epoch() > acceptedEpoch;
+        boolean isDue = checkpoint.mayDeliver(plan) && checkpoint.epoch() > acceptedEpoch;
         if (isDue) {
             deliver(newest.getValue());
             advanceWriters(own);
         }
         if (!isDue || orders.isBehind()) {
-            String waitingFor = orders.waitingFor();
+            String failing = checkpoint.failingPipeline(plan);
+            String waitingFor =
+                    failing == null ? orders.waitingFor() : "the correction of the rows that fail in " + failing;
             thread.submit(() -> deliveries.publish(newest.getKey(), checkpoint, waitingFor));
         }
     }

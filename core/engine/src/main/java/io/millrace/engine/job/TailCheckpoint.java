@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param epoch the job's last one
  * @param isWhole false within an {@link InputCut}; the output then waits for a later checkpoint
+ * @param isLoading whether it has never had all input that was there at a start
  * @param pipelines by index
  * @see JobStatus.Point
  */
@@ -16,6 +17,7 @@ record TailCheckpoint(
         long epoch,
         long clockMillis,
         boolean isWhole,
+        boolean isLoading,
         boolean hasCaughtUp,
         boolean isAligned,
         boolean hasEnded,
@@ -23,7 +25,7 @@ record TailCheckpoint(
         @Nullable String cut,
         Map<Integer, PipelineProgress> pipelines) {
     static final TailCheckpoint INITIAL =
-            new TailCheckpoint(0, Long.MIN_VALUE, true, false, true, false, false, null, Map.of());
+            new TailCheckpoint(0, Long.MIN_VALUE, true, true, false, true, false, false, null, Map.of());
 
     /** @param hasReadInitialInput see {@link InitialInput} */
     TailCheckpoint after(Tick tick, Report report, boolean hasReadInitialInput) {
@@ -33,6 +35,9 @@ record TailCheckpoint(
                 tick.epoch(),
                 tick.clockMillis(),
                 isNowWhole,
+                isLoading
+                        && !tick.isLast()
+                        && !(isNowWhole && hasReadInitialInput && (taken == null || taken.completeMillis() != null)),
                 isNowWhole && hasReadInitialInput,
                 report.input().isAligned(),
                 tick.isLast(),
@@ -43,7 +48,32 @@ record TailCheckpoint(
 
     TailCheckpoint with(Map<Integer, PipelineProgress> progress) {
         return new TailCheckpoint(
-                epoch, clockMillis, isWhole, hasCaughtUp, isAligned, hasEnded, haveCandidatesCaughtUp, cut, progress);
+                epoch,
+                clockMillis,
+                isWhole,
+                isLoading,
+                hasCaughtUp,
+                isAligned,
+                hasEnded,
+                haveCandidatesCaughtUp,
+                cut,
+                progress);
+    }
+
+    /** Whether its results are the answers to the queries. Otherwise the output of all pipelines waits for a later checkpoint. */
+    boolean mayDeliver(JobPlan plan) {
+        return isWhole && !(isLoading && plan.loadsResults()) && failingPipeline(plan) == null;
+    }
+
+    /** The name of one in which rows fail; null if there is none. */
+    @Nullable
+    String failingPipeline(JobPlan plan) {
+        return pipelines.entrySet().stream()
+                .filter(each -> plan.revisesResults(each.getKey())
+                        && !each.getValue().leftOutRows().isEmpty())
+                .map(each -> plan.pipeline(each.getKey()).name())
+                .findFirst()
+                .orElse(null);
     }
 
     TailCheckpoint withOnlySinkTimes() {

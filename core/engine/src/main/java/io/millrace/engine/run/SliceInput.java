@@ -15,6 +15,7 @@ import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.recovery.Transition;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,11 +25,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the splits of a {@link GraphSlice} of level 0, and keeps their positions. Used by one thread, except for {@link #commit}. */
 public final class SliceInput implements AutoCloseable {
+    private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Graph graph;
     private final Set<Integer> sources;
     private final SourceFeeds feeds = new SourceFeeds();
@@ -37,6 +41,11 @@ public final class SliceInput implements AutoCloseable {
     private final CatchUp catchUp;
     private final Set<Integer> ended = new TreeSet<>();
     private SourceFeeds.Taken taken = SourceFeeds.Taken.NOTHING;
+    /** By source and split; null until it is needed. */
+    private @Nullable InputProbe<Map<Integer, Map<String, Long>>> probe;
+
+    private long completeMillis = Long.MIN_VALUE;
+    private long probedNanos = System.nanoTime() - PROBE_NANOS;
 
     /**
      * @param from where the sources were, by index; one that is missing starts as its table says
@@ -224,6 +233,43 @@ public final class SliceInput implements AutoCloseable {
         return sources.stream().filter(source -> !catchUp.hasRead(source, now)).collect(Collectors.toSet());
     }
 
+    /**
+     * The time up to which epochs are known to have taken all events of some sources. Called after each epoch, which keeps it close to the present.
+     *
+     * @param some always the same
+     */
+    public long completeMillis(Set<Integer> some) {
+        if (probe == null) {
+            probe = new InputProbe<>("input", InstantSource.system(), timeout -> latest(some), () -> {});
+        }
+        InputProbe.Answer<Map<Integer, Map<String, Long>>> answer = probe.answer();
+        if (answer != null
+                && some.stream()
+                        .allMatch(source -> hasTaken(source, answer.ends().getOrDefault(source, Map.of())))) {
+            completeMillis = answer.atMillis();
+            probe.end();
+        }
+        if (!probe.isOpen() && System.nanoTime() - probedNanos >= PROBE_NANOS) {
+            probedNanos = System.nanoTime();
+            probe.start();
+        }
+        return completeMillis;
+    }
+
+    private Map<Integer, Map<String, Long>> latest(Set<Integer> some) {
+        return some.stream()
+                .collect(Collectors.toMap(
+                        source -> source, source -> TableCalls.read(node(source).table(), source(source)::latest)));
+    }
+
+    /** Splits that another task reads do not count. */
+    private boolean hasTaken(int source, Map<String, Long> ends) {
+        return catchUp.hasRead(source, System.currentTimeMillis())
+                && source(source).waitingFor() == null
+                && feeds.positions(source).entrySet().stream()
+                        .allMatch(split -> split.getValue() >= ends.getOrDefault(split.getKey(), 0L));
+    }
+
     /** How far epochs have taken each source, by index. */
     public Map<Integer, Frontier> frontiers() {
         Map<Integer, Frontier> frontiers = new TreeMap<>();
@@ -257,6 +303,9 @@ public final class SliceInput implements AutoCloseable {
 
     @Override
     public void close() {
+        if (probe != null) {
+            probe.close();
+        }
         readers.stop();
         CloseSteps.runAll(readers.all().stream()
                 .<Runnable>map(reading -> reading.reader()::close)

@@ -1,33 +1,25 @@
 package io.millrace.engine.run;
 
-import io.millrace.base.Job;
-import io.millrace.base.Scheduler;
-import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Source;
 import io.millrace.engine.align.AcknowledgedInput;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.align.Member;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The time by which a pipeline judges conditions on the clock. It never passes the time up to which the sources are known to be complete.
  *
- * <p>It moves only on demand. When a condition is due to change, a <em>probe</em> notes the time, and then asks all sources what they have
- * acknowledged. The epoch that has taken all of that runs at the noted time. So a quiet source lets the clock advance, and one that is behind or
- * unreachable does not. Used by the epoch loop's thread; the sources are asked by a job, since that can block.
+ * <p>It moves only on demand. When a condition is due to change, it starts an {@link InputProbe}. The epoch that has
+ * taken all of the answer runs at its time. So a quiet source lets the clock advance, and one that is behind or
+ * unreachable does not. Used by the epoch loop's thread.
  */
 @NullMarked
 final class ViewClock implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ViewClock.class);
 
     /** Between two probes, unless a read waits. Each probe of a database writes to its log. */
     private static final long PROBE_INTERVAL_MILLIS = 100;
@@ -38,22 +30,11 @@ final class ViewClock implements AutoCloseable {
     /** A probe that took longer than this, and than twice the last one, may precede the input that came with it by as much. */
     private static final long PROMPT_MILLIS = 1_000;
 
-    private static final long MIN_TIMEOUT_MILLIS = 10_000;
-    private static final long MAX_TIMEOUT_MILLIS = 600_000;
-    private static final long RETRY_MILLIS = 1_000;
-
     private final List<Source> sources;
     private final Member member;
     private final InstantSource machine;
-    private final Runnable wake;
-    private final Job job;
+    private final InputProbe<AcknowledgedInput> probe;
 
-    private volatile @Nullable Probe answered;
-    private volatile boolean isRequested;
-    /** Of the job. */
-    private long timeoutMillis = MIN_TIMEOUT_MILLIS;
-
-    private boolean isProbing;
     private long requestedMillis = Long.MIN_VALUE / 2;
     private long lastDurationMillis;
     /** Whether the clock was set without a probe. */
@@ -62,8 +43,6 @@ final class ViewClock implements AutoCloseable {
     private boolean isConfirmedNow;
 
     private @Nullable Cut lastCut;
-
-    private record Probe(long atMillis, AcknowledgedInput input) {}
 
     /**
      * @param isUnconfirmed whether the clock may have run without regard to the sources, so that the next results have to wait for a probe
@@ -76,32 +55,7 @@ final class ViewClock implements AutoCloseable {
                 graph.sources().stream().map(GraphNode.SourceNode::source).toList();
         this.member = member;
         this.machine = machine;
-        this.wake = wake;
-        this.job = Scheduler.EPOCHS.add(pipeline + "-clock", this::probe);
-    }
-
-    private long probe() {
-        if (!isRequested) {
-            return Scheduler.NEVER;
-        }
-        long atMillis = machine.millis();
-        long beganNanos = System.nanoTime();
-        try {
-            AcknowledgedInput input = member.acknowledgedInput(Duration.ofMillis(timeoutMillis));
-            long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
-            timeoutMillis = Math.max(MIN_TIMEOUT_MILLIS, Math.min(MAX_TIMEOUT_MILLIS, 2 * tookMillis));
-            if (input != null) {
-                isRequested = false;
-                answered = new Probe(atMillis, input);
-                wake.run();
-                return Scheduler.NEVER;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (MillraceException e) {
-            LOG.debug("A source does not say where it ends, so the clock waits.", e); // its reader reports that
-        }
-        return Scheduler.afterMillis(RETRY_MILLIS);
+        this.probe = new InputProbe<>(pipeline, machine, member::acknowledgedInput, wake);
     }
 
     /**
@@ -111,8 +65,8 @@ final class ViewClock implements AutoCloseable {
      * @return how long it is until this has to be called again without a wake-up
      */
     long probeIfDue(long timerMillis, boolean hasCaughtUp) {
-        if (isProbing || lastCut == null || !hasCaughtUp) {
-            return answered == null ? Long.MAX_VALUE : AlignedCuts.LOOK_MILLIS;
+        if (probe.isOpen() || lastCut == null || !hasCaughtUp) {
+            return probe.answer() == null ? Long.MAX_VALUE : AlignedCuts.LOOK_MILLIS;
         } else if (timerMillis == Long.MAX_VALUE && !isUnconfirmed) {
             return Long.MAX_VALUE;
         }
@@ -124,10 +78,8 @@ final class ViewClock implements AutoCloseable {
         if (dueMillis > now) {
             return dueMillis - now;
         }
-        isProbing = true;
         requestedMillis = now;
-        isRequested = true;
-        job.wake();
+        probe.start();
         return Long.MAX_VALUE;
     }
 
@@ -138,30 +90,29 @@ final class ViewClock implements AutoCloseable {
 
     /** Whether an epoch would move the clock. */
     boolean canAdvance() {
-        Probe probe = answered;
-        return probe != null
+        InputProbe.Answer<AcknowledgedInput> answer = probe.answer();
+        return answer != null
                 && lastCut != null
-                && probe.input.isIncludedIn(lastCut)
+                && answer.ends().isIncludedIn(lastCut)
                 && sources.stream().allMatch(source -> source.waitingFor() == null);
     }
 
     /** The clock for the next epoch. */
     long next(long lastMillis, long processingTimeMillis) {
-        Probe probe = answered;
+        InputProbe.Answer<AcknowledgedInput> answer = probe.answer();
         isConfirmedNow = false;
         if (lastMillis == Long.MIN_VALUE) {
             isUnconfirmed = true;
             return processingTimeMillis;
-        } else if (probe == null || !canAdvance()) {
+        } else if (answer == null || !canAdvance()) {
             return lastMillis;
         }
-        long durationMillis = machine.millis() - probe.atMillis;
+        long durationMillis = machine.millis() - answer.atMillis();
         isConfirmedNow = durationMillis <= Math.max(PROMPT_MILLIS, 2 * lastDurationMillis);
         isUnconfirmed &= !isConfirmedNow;
         lastDurationMillis = durationMillis;
-        answered = null;
-        isProbing = false;
-        return Math.max(lastMillis, Math.min(processingTimeMillis, probe.atMillis));
+        probe.end();
+        return Math.max(lastMillis, Math.min(processingTimeMillis, answer.atMillis()));
     }
 
     /** Whether the results of the running epoch lack a change that time has brought, or have one that the sources may contradict. */
@@ -171,7 +122,6 @@ final class ViewClock implements AutoCloseable {
 
     @Override
     public void close() {
-        job.close();
-        job.interrupt();
+        probe.close();
     }
 }

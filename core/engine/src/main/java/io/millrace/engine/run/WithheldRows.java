@@ -22,6 +22,9 @@ final class WithheldRows implements AutoCloseable {
     /** What one writer gets in an epoch, if the sink cannot take everything at once. */
     private static final long PART_BYTES = 1 << 20;
 
+    /** An upsert can replace a row although it is marked as an insertion. */
+    private final boolean areUpserts;
+
     private final NetChanges netChanges;
     private final BatchStore scratch;
     private final Supplier<BatchStore> stores;
@@ -40,11 +43,8 @@ final class WithheldRows implements AutoCloseable {
 
     /** @param scratch for what is needed only within an epoch */
     WithheldRows(GraphNode.SinkRows rows, BatchStore scratch, Supplier<BatchStore> stores) {
-        this.netChanges = new NetChanges(new GraphNode.SinkRows(
-                rows.type(),
-                rows.key(),
-                false,
-                rows.hasUpdateBefore() || rows.key().isEmpty()));
+        this.areUpserts = !rows.hasUpdateBefore() && !rows.key().isEmpty();
+        this.netChanges = new NetChanges(new GraphNode.SinkRows(rows.type(), rows.key(), false, !areUpserts));
         this.scratch = scratch;
         this.stores = stores;
         this.releasedStore = stores.get();
@@ -71,7 +71,7 @@ final class WithheldRows implements AutoCloseable {
     void drain(Consumer<Batch> receiver) {
         BatchQueue all = changes;
         BatchStore old = store;
-        boolean hasRevisions = revisions > 0;
+        boolean hasRevisions = revisions > 0 || areUpserts;
         store = stores.get();
         changes = new BatchQueue(store);
         revisions = 0;

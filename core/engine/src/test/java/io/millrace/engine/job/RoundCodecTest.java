@@ -24,7 +24,7 @@ class RoundCodecTest {
                 7,
                 Long.MIN_VALUE,
                 Map.of(0, Tick.ForPipeline.NOTHING, 3, own),
-                new InputCut("cut", List.of()),
+                new InputCut("cut", List.of(), 7L),
                 List.of(new InputCut.SourceCut(2, 0, Map.of("t-0", 5L), 9)),
                 3,
                 true,
@@ -40,7 +40,9 @@ class RoundCodecTest {
                 Set.of(1), Set.of(2), WATERMARKS, List.of(new SplitCounters(1, "a", 2, 3, true)), Idleness.IDLE, true);
         for (int flag = 0; flag < 4; flag++) {
             Report report = new Report(
-                    new Report.Input(flag == 0, flag == 1, flag == 2, flag == 3, Long.MAX_VALUE), Map.of(5, own));
+                    new Report.Input(
+                            flag == 0, flag == 1, flag == 2, flag == 3, Long.MAX_VALUE, flag == 0 ? Long.MIN_VALUE : 9),
+                    Map.of(5, own));
 
             assertThat(RoundCodec.decodeReport(ByteBuffer.wrap(RoundCodec.encode(report))))
                     .isEqualTo(report);

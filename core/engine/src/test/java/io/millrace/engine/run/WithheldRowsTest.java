@@ -153,7 +153,10 @@ class WithheldRowsTest {
             } else if (old != null && changes.rows.hasUpdateBefore()) {
                 rows.add(TestRow.updateBefore(id, old));
             }
-            rows.add(old == null ? TestRow.insert(id, text) : TestRow.updateAfter(id, text));
+            rows.add(
+                    old == null || (changes == Changes.UPSERTS && random.nextBoolean())
+                            ? TestRow.insert(id, text)
+                            : TestRow.updateAfter(id, text));
             table.put(id, text);
         }
         return rows;

@@ -181,7 +181,7 @@ class JobRecordsTest {
                         Map.of()));
         assertThat(Json.mapper()
                         .writeValueAsString(
-                                new InputCut("c/1", List.of(new InputCut.SourceCut(0, 2, Map.of("f-0", 8L), 3)))))
+                                new InputCut("c/1", List.of(new InputCut.SourceCut(0, 2, Map.of("f-0", 8L), 3)), null)))
                 .isEqualTo(
                         "{\"id\":\"c/1\",\"sources\":[{\"pipeline\":0,\"source\":2,\"ends\":{\"f-0\":8},\"watermarkMillis\":3}]}");
     }
