@@ -473,40 +473,42 @@ class JdbcTest {
     }
 
     @Test
-    void aDecimalThatLosesPlacesGivesAWarning() throws SQLException {
+    void aDecimalThatWouldLosePlacesIsRefused() throws SQLException {
         String sum = "SELECT sum(credit) FROM shop_customers";
-        assertThat(warningOf(sum + " UNION ALL SELECT 1.23456"))
-                .contains("with 5 decimal places is rounded to 2", "numeric(38, 5)");
-        assertThat(warningOf("SELECT coalesce(sum(credit), 0.125) FROM shop_customers WHERE id < 0"))
-                .contains("with 3 decimal places is rounded to 2");
+        assertThat(refusalOf(sum + " UNION ALL SELECT 1.23456"))
+                .contains("with 5 decimal places would be rounded to 2", "numeric(38, 5)");
+        assertThat(refusalOf("SELECT coalesce(sum(credit), 0.125) FROM shop_customers WHERE id < 0"))
+                .contains("with 3 decimal places would be rounded to 2");
         assertThat(
-                        warningOf(
+                        refusalOf(
                                 "SELECT CASE WHEN count(*) > 9 THEN sum(credit) ELSE max(credit)::numeric(9, 4) END FROM shop_customers"))
-                .contains("with 4 decimal places is rounded to 2");
+                .contains("with 4 decimal places would be rounded to 2");
 
         assertThat(List.of(
                         "SELECT sum(credit)::numeric(38, 5) FROM shop_customers UNION ALL SELECT 1.23456",
                         sum + " UNION ALL SELECT 1.23456::numeric(38, 2)",
                         "SELECT coalesce(sum(credit), 0), sum(credit) > 0.125, sum(credit) * 0.125 + 0.00001,"
                                 + " round(sum(credit) / 3, 1), round(sum(credit), 1) FROM shop_customers"))
-                .allSatisfy(query -> assertThat(warningOf(query)).isEmpty());
+                .allSatisfy(query -> assertThat(refusalOf(query)).isEmpty());
     }
 
     @Test
-    void warnsOfFramesThatDuckDbCanGetWrong() throws Exception {
+    void refusesFramesThatDuckDbCanGetWrong() throws Exception {
         String query = "SELECT count(*) OVER (ORDER BY id::float8 %s) FROM shop_customers";
-        assertThat(warningOf(query.formatted("RANGE 1 PRECEDING EXCLUDE TIES"))).contains("RANGE frame");
-        assertThat(warningOf(query.formatted("RANGE 'inf'::float8 PRECEDING"))).contains("RANGE frame");
-        assertThat(warningOf(query.formatted("RANGE 1 PRECEDING"))).isEmpty();
-        assertThat(warningOf(query.formatted("ROWS 1 PRECEDING EXCLUDE TIES"))).isEmpty();
+        assertThat(refusalOf(query.formatted("RANGE 1 PRECEDING EXCLUDE TIES"))).contains("RANGE frame");
+        assertThat(refusalOf(query.formatted("RANGE 'inf'::float8 PRECEDING"))).contains("RANGE frame");
+        assertThat(refusalOf(query.formatted("RANGE 1 PRECEDING"))).isEmpty();
+        assertThat(refusalOf(query.formatted("ROWS 1 PRECEDING EXCLUDE TIES"))).isEmpty();
     }
 
-    private String warningOf(String query) throws SQLException {
+    private String refusalOf(String query) throws SQLException {
         try (Statement statement = db.createStatement()) {
             assertThat(rows(statement.executeQuery(query))).isNotEmpty();
-            return statement.getWarnings() == null
-                    ? ""
-                    : statement.getWarnings().getMessage();
+            assertThat((Throwable) statement.getWarnings()).isNull();
+            return "";
+        } catch (SQLException e) {
+            assertThat(e.getSQLState()).isEqualTo("0A000");
+            return e.getMessage();
         }
     }
 }

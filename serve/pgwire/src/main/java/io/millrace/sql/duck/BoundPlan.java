@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.SqlType;
 import java.io.IOException;
@@ -135,21 +137,26 @@ final class BoundPlan {
     }
 
     /**
-     * Says that a decimal loses places. Where no decimal holds all digits of two others, DuckDB keeps those before the point.
+     * Fails if a decimal would lose places. Where no decimal holds all digits of two others, DuckDB keeps those before the point.
      *
      * @param tree the root node from {@code json_serialize_sql}, which has the casts that the query asks for
      */
-    Optional<String> roundingWarning(JsonNode tree) {
+    void refuseRounding(JsonNode tree) {
         Set<Long> explicit = new HashSet<>();
         find(tree, node -> node.path("class").asText().equals("CAST"))
                 .forEach(cast -> explicit.add(cast.path(LOCATION).asLong()));
-        return find(plan, BoundPlan::dropsPlaces).stream()
+        find(plan, BoundPlan::dropsPlaces).stream()
                 .filter(cast -> !explicit.contains(locationInQuery(cast)) || isAtItsOperand(cast))
                 .findFirst()
-                .map(cast -> "A numeric value with " + scale(cast.at("/arguments/0")) + " decimal places is rounded to "
-                        + scale(cast.path("return_type")) + ", because it is combined with one of " + MAX_DIGITS
-                        + " digits, such as a sum. Cast that one to numeric(" + MAX_DIGITS + ", "
-                        + scale(cast.at("/arguments/0")) + ") to keep them.");
+                .ifPresent(cast -> {
+                    throw new SqlFailure(
+                            SqlState.NOT_SUPPORTED,
+                            "a numeric value with " + scale(cast.at("/arguments/0"))
+                                    + " decimal places would be rounded to " + scale(cast.path("return_type"))
+                                    + ", because it is combined with one of " + MAX_DIGITS + " digits, such as a sum",
+                            "Cast that one to numeric(" + MAX_DIGITS + ", " + scale(cast.at("/arguments/0"))
+                                    + ") to keep them.");
+                });
     }
 
     /** An implicit cast has the location of its operand, which may be an explicit one. */

@@ -179,7 +179,7 @@ final class DuckQuery implements Rows {
         }
         BoundPlan plan = new BoundPlan(query, scanned.values(), connection.jdbc());
         if (mayRound) {
-            plan.roundingWarning(tree).ifPresent(context.warn());
+            plan.refuseRounding(tree);
         }
         Optional<String> corrected = mayCountDays ? plan.withElapsedTimes() : Optional.empty();
         if (corrected.isPresent()) {

@@ -384,12 +384,14 @@ final class PreparedQuery implements Prepared {
                     "This statement has run in DuckDB's dialect, where values and types can differ from PostgreSQL's"
                             + (refusal == null ? "." : ": " + refusal.getMessage()));
         }
-        if (hasDoubtfulFrame(expressions)) {
-            session.warn(
-                    "DuckDB has run this query, and can give wrong aggregates for a RANGE frame with EXCLUDE or an infinite distance. A view of the query is exact.");
-        }
         TypedColumns typed = new TypedColumns(expressions, planner.namedTables());
         try {
+            if (hasDoubtfulFrame(expressions)) {
+                throw new SqlFailure(
+                        SqlState.NOT_SUPPORTED,
+                        "a query cannot have a RANGE frame with EXCLUDE or an infinite distance",
+                        "Put it into a materialized view, which can.");
+            }
             typed.misread(texts.stream().filter(Objects::nonNull).toList()).forEach(this::reportMisread);
             if (refusal != null
                     && refusal.state() == SqlState.BAD_TEXT
@@ -404,6 +406,7 @@ final class PreparedQuery implements Prepared {
         return rows;
     }
 
+    /** DuckDB can give wrong aggregates for these. */
     private static boolean hasDoubtfulFrame(List<Token> tokens) {
         boolean isRange = false;
         for (int i = 0; i + 1 < tokens.size(); i++) {
