@@ -17,7 +17,6 @@ import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.server.running.ProjectReads;
-import io.millrace.server.running.ResultWarnings;
 import io.millrace.verify.RowPace;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -131,11 +130,9 @@ final class ImportedViewComparison {
         return moment != null;
     }
 
-    /** A frozen clock is no excuse: the database's view follows the time. */
     private Optional<String> doubt() {
         return layers.values().stream()
                 .flatMap(script -> script.sinks().stream()
-                        .filter(table -> !ResultWarnings.hasFrozenClock(script, table.name()))
                         .flatMap(
                                 table -> Stream.ofNullable(Repeatability.of(script, table.name(), runtime.userClasses())
                                         .doubt())))

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = TableCondition.Behind.class, name = "behind"),
     @JsonSubTypes.Type(value = TableCondition.RowsLeftOut.class, name = "rows-left-out"),
     @JsonSubTypes.Type(value = TableCondition.DiffersFromPostgres.class, name = "differs-from-postgres"),
-    @JsonSubTypes.Type(value = TableCondition.FrozenClock.class, name = "frozen-clock"),
     @JsonSubTypes.Type(value = TableCondition.Drifted.class, name = "drifted"),
     @JsonSubTypes.Type(value = TableCondition.FaultyPlan.class, name = "faulty-plan"),
     @JsonSubTypes.Type(value = TableCondition.EventsLost.class, name = "events-lost"),
@@ -36,7 +35,7 @@ public sealed interface TableCondition {
     /** What the readers of the table are told. */
     String warning(String table);
 
-    /** The rows are not the query's answer, so a read fails with the {@link #warning}. All other conditions are about age, or about events that never became rows. */
+    /** The rows are not the query's answer, so a read fails with the {@link #warning}. The other conditions only inform. */
     sealed interface Refusal extends TableCondition {
         /** Whether it ends by itself, so that a read waits for a while first. */
         default boolean passes() {
@@ -152,15 +151,6 @@ public sealed interface TableCondition {
         @Override
         public String warning(String table) {
             return "Table " + table + " may differ from PostgreSQL's answer: " + caveat;
-        }
-    }
-
-    /** @param input the table whose query reads the time; null if it is this one */
-    record FrozenClock(@Nullable String input) implements TableCondition {
-        @Override
-        public String warning(String table) {
-            return "Table " + table + " does not follow the clock: " + (input == null ? "its query" : input)
-                    + " reads the time only when a row changes. See 'millrace check'.";
         }
     }
 

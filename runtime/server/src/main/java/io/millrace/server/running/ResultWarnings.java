@@ -5,7 +5,6 @@ import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.SqlDialect;
-import io.millrace.planner.text.SqlWarning;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.server.image.TableCondition;
 import io.millrace.server.project.ProjectGraph;
@@ -18,7 +17,7 @@ import java.util.Map;
  *
  * @param script that of a pipeline behind the table
  */
-public record ResultWarnings(TableDescriptor table, PlannedScript script, Timeline timeline) {
+record ResultWarnings(TableDescriptor table, PlannedScript script, Timeline timeline) {
     /**
      * @param counts the rows that fail, by table
      * @param isProtected whether the table has row policies. An error can quote a value of a row that they hide
@@ -58,22 +57,6 @@ public record ResultWarnings(TableDescriptor table, PlannedScript script, Timeli
                 : caveats.stream()
                         .<TableCondition>map(caveat -> new TableCondition.DiffersFromPostgres(Secrets.hide(caveat)))
                         .toList();
-    }
-
-    List<TableCondition> frozenClocks() {
-        return script.warnings().isEmpty()
-                ? List.of()
-                : contributing().stream()
-                        .filter(written -> hasFrozenClock(script, written.name()))
-                        .<TableCondition>map(
-                                written -> new TableCondition.FrozenClock(isOwn(written) ? null : written.name()))
-                        .toList();
-    }
-
-    public static boolean hasFrozenClock(PlannedScript script, String table) {
-        return script.warnings().stream()
-                .anyMatch(warning -> warning.kind() == SqlWarning.Kind.CLOCK
-                        && (warning.table() == null || table.equals(warning.table())));
     }
 
     /** The script's tables that this one is, or is computed from. */

@@ -63,7 +63,6 @@ public final class TableWarnings {
                 conditions.addAll(results.leftOut(pipeline, facts.leftOutRows(), isProtected));
                 conditions.addAll(results.lost(pipeline, facts.lostEvents()));
                 conditions.addAll(results.differences(facts.caveats()));
-                conditions.addAll(results.frozenClocks());
                 drift.of(facts.script()).stream()
                         .map(each -> new TableCondition.Drifted(each.fact(), each.advice()))
                         .filter(each -> !conditions.contains(each))
