@@ -69,7 +69,7 @@ class AlteredTablesTest {
                     .isEqualTo("0 2 0 1 0");
             assertThat(db.run(
                             "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO notes VALUES (2); TABLE total ;; COMMIT"))
-                    .contains("40001");
+                    .startsWith("55000");
         }
     }
 

@@ -76,6 +76,7 @@ class LayersTest {
                 RunningFolder.until(
                         "there is a total",
                         () -> up.get("/api/tables/total")
+                                .path("rows")
                                 .findValuesAsText("total")
                                 .equals(List.of("0")));
                 readBothSides(up);
@@ -108,7 +109,7 @@ class LayersTest {
         }
     }
 
-    /** Until many statements have seen one point; each of the others has to come with a warning. */
+    /** Until many statements have seen one point; each of the others has to be refused. */
     private void readBothSides(RunningFolder up) throws Exception {
         List<Long> seen = new ArrayList<>();
         try (Connection connection = connect(up);
@@ -116,10 +117,10 @@ class LayersTest {
             RunningFolder.until("statements have seen 30 different points", () -> {
                 try (ResultSet sums = statement.executeQuery(BOTH_SIDES)) {
                     sums.next();
-                    if (statement.getWarnings() == null) {
-                        assertThat(sums.getLong(1)).isEqualTo(sums.getLong(2));
-                        seen.add(sums.getLong(1));
-                    }
+                    assertThat(sums.getLong(1)).isEqualTo(sums.getLong(2));
+                    seen.add(sums.getLong(1));
+                } catch (SQLException e) {
+                    assertThat(e.getSQLState()).as(e.getMessage()).isEqualTo("55000");
                 }
                 return seen.stream().distinct().count() >= 30;
             });

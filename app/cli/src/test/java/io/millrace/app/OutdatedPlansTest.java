@@ -116,12 +116,12 @@ class OutdatedPlansTest {
         assertThat(CommandRun.of("reset", "refused", "--folder=" + folder).err())
                 .contains("cannot be reset");
         up.command("sql", "INSERT INTO sales VALUES (2, 1, 1)");
-        up.awaitRows("refused", "2");
         assertThat(up.text("/health")).contains("this release refuses its SQL");
-        assertThat(up.text("/api/tables/refused")).contains("may have wrong rows");
+        assertThat(up.text("/api/tables/refused")).contains("read_unavailable", "may have wrong rows");
 
         Files.writeString(file, SQL);
         RunningFolder.until("the problem is gone", () -> !up.text("/health").contains("refuses"));
+        up.awaitRows("refused", "2");
     }
 
     /** A comparison fails while a pipeline catches up. */

@@ -36,14 +36,15 @@ class RefilledLayerTest {
 
             up.post("/api/pipelines/bottom/reset", Map.of());
             Set<Long> counts = new TreeSet<>();
-            Set<Long> sizes = new TreeSet<>();
+            Set<Long> read = new TreeSet<>();
             RunningFolder.until("the bottom layer is filled again", () -> {
                 for (String table : List.of("middle", "summit")) {
                     counts.add(count(up, table));
                 }
-                long size = up.get("/api/tables/bottom").path("total").asLong();
-                sizes.add(size);
-                return size == ROWS && sizes.size() > 1;
+                counts.add(up.get("/api/tables/bottom").path("total").asLong());
+                long rowsIn = up.get("/api/pipelines/bottom").path("rowsIn").asLong();
+                read.add(rowsIn);
+                return rowsIn == ROWS && read.size() > 1;
             });
             assertThat(counts).containsExactly((long) ROWS);
             RunningFolder.until("the middle layer has taken over", () -> {

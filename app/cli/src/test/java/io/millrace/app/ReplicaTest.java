@@ -93,7 +93,7 @@ class ReplicaTest {
             run(
                     leader,
                     "INSERT INTO orders VALUES (1, 'placed', 100, 1, '{\"note\": \"a\"}'), (2, 'cooking', 200, 2, NULL), (3, 'delivered', 300, 0, '[]')");
-            awaitAnswer(replica, "TABLE prices", "is incomplete");
+            awaitAnswer(replica, "TABLE prices", "1 row fails");
             awaitAnswer(replica, "TABLE billed", "600");
             awaitAnswer(replica, "TABLE booked", "300");
             assertThat(answer(replica, "TABLE report.open")).contains("a\tplaced");
@@ -132,14 +132,14 @@ class ReplicaTest {
         Threads.startDaemon("writes", writes);
         int agreed = 0;
         do {
-            // On an overloaded machine, a read may give up and warn.
+            // On an overloaded machine, a read may give up and fail.
             String difference = answer(replica, DIFFERENCE);
-            assertThat(difference).containsAnyOf("[0]", "may not agree");
+            assertThat(difference).containsAnyOf("[0]", "could not be read at the same point");
             run(replica, "BEGIN ISOLATION LEVEL REPEATABLE READ");
             String billed = answer(replica, "SELECT cents::int FROM billed");
             String booked = answer(replica, "SELECT sum(cents)::int AS cents FROM booked");
             run(replica, "COMMIT");
-            assertThat(booked).containsAnyOf(billed, "may not agree");
+            assertThat(booked).containsAnyOf(billed, "could not be read at the same point");
             agreed += difference.endsWith("[0]") && booked.equals(billed) ? 1 : 0;
 
         } while (!writes.isDone());

@@ -50,7 +50,7 @@ class ServerHealthTest {
 
         assertThat(table("listed").path("state").asText()).isEqualTo("pending");
         assertThat(table("listed").path("message").asText()).contains("listed has not delivered a result");
-        assertThat(up.get("/api/tables/listed").path("state").asText()).isEqualTo("pending");
+        assertThat(up.text("/api/tables/listed")).contains("read_unavailable", "Table listed has not been populated");
         assertThat(up.get("/ready").path("status").asText()).isEqualTo("ok");
         RunningFolder.until("a table without input is current", () -> isCurrent("total"));
 

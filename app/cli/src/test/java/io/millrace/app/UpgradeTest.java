@@ -185,14 +185,14 @@ class UpgradeTest {
 
     private void wrongViewsAreRebuiltOrReported(RunningFolder up) throws Exception {
         up.awaitRows("kept_units", "1 5", "2 10", "3 null");
-        up.awaitRows("expired_units", "1 23", "2 23", "3 23");
+
         RunningFolder.until(
                 "only the view that cannot be rebuilt is unhealthy",
                 () -> up.get("/health").findValuesAsText("name").equals(List.of("expired_units")));
         assertThat(CommandRun.of("status", "--folder=" + folder).out())
                 .contains("can give wrong rows", "millrace apply expired_units --rebuild");
         for (String table : List.of("expired_units", "all_units")) {
-            assertThat(up.text("/api/tables/" + table)).contains("may have wrong rows");
+            assertThat(up.get("/api/tables/" + table).path("error").toString()).contains("may have wrong rows");
         }
         for (String table : List.of("kept_units", "largest_sale")) {
             assertThat(up.text("/api/tables/" + table)).doesNotContain("may have wrong rows");

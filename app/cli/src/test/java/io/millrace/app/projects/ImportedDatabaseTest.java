@@ -119,12 +119,7 @@ class ImportedDatabaseTest {
         assertThat(server.ask("SELECT added FROM sales.orders")).isEqualTo("1");
         assertThat(server.log()).contains("copied again: a query reads added");
         database.execute("INSERT INTO \"Odd, (name)\" VALUES (2, 1 / 3.0)");
-        Await.until(
-                "rounding is reported",
-                () -> server.get("/api/tables/others")
-                        .path("warnings")
-                        .toString()
-                        .contains("are rounded"));
+        assertThat(error(server, "others")).contains("1 row fails");
     }
 
     @Test
@@ -151,16 +146,16 @@ class ImportedDatabaseTest {
                             "--views"))
                     .contains("5 of 5 views", "America/New_York");
             try (Server server = start("PGPASSWORD", "")) {
-                assertThat(warnings(server, "above")).contains("leaves 2 rows out of funded");
-                assertThat(warnings(server, "past")).doesNotContain("does not follow the clock");
+                assertThat(error(server, "above")).contains("2 rows fail in funded");
+                assertThat(error(server, "past")).isEmpty();
                 server.stop();
             }
             try (Server server = start("PGPASSWORD", "")) {
                 assertThat(verifyUnderWrites(database, server))
                         .contains("funded different database", "daily equal database", "whole equal database");
-                assertThat(warnings(server, "above")).contains("leaves 2 rows");
+                assertThat(error(server, "above")).contains("2 rows fail");
                 database.execute("UPDATE wallets SET balance = 1; DELETE FROM wallets WHERE id = 'NaN'");
-                assertThat(warnings(server, "above")).doesNotContain("incomplete");
+                assertThat(server.ask("TABLE above")).isEqualTo("30");
 
                 String before = server.ask("SELECT sum FROM daily");
                 server.ask("SET millrace.read_your_writes = off");
@@ -175,10 +170,10 @@ class ImportedDatabaseTest {
         }
     }
 
-    private static String warnings(Server server, String table) throws Exception {
-        JsonNode answer = server.get("/api/tables/" + table + "?wait=true");
-        assertThat(answer.has("rows")).as(answer.toString()).isTrue();
-        return answer.path("warnings").toString();
+    private static String error(Server server, String table) throws Exception {
+        return server.get("/api/tables/" + table + "?wait=true")
+                .at("/error/message")
+                .asText();
     }
 
     /** The same row changes all the time, so two views are equal only at the same point. */

@@ -79,8 +79,10 @@ class RandomProjectsTest {
 
     private final Map<Long, String> failures = new TreeMap<>();
     private final List<Case> cases = new ArrayList<>();
+    private static final String NO_ANSWER_YET = "55000";
+
     private int agreedReads;
-    private int warnedReads;
+    private int refusedReads;
     private int committedStates;
     private int kills;
     private long askedNanos = System.nanoTime();
@@ -106,8 +108,8 @@ class RandomProjectsTest {
             runBatches(flink);
         }
         assertThat(failures.values()).isEmpty();
-        // Reads warn during a move, and while a job and the server are at different offsets.
-        assertThat(agreedReads).as("reads without a warning").isGreaterThan(HAS_CLUSTER ? SEEDS : 2 * warnedReads);
+        // Reads are refused during a move, and while a job and the server are at different offsets.
+        assertThat(agreedReads).as("reads that were answered").isGreaterThan(HAS_CLUSTER ? SEEDS : 2 * refusedReads);
     }
 
     private void runBatches(@Nullable FlinkProcesses flink) throws Exception {
@@ -132,8 +134,8 @@ class RandomProjectsTest {
             }
             FileTrees.delete(folder);
             System.out.printf(
-                    "Up to seed %d: %d reads at one point, %d with a warning, %d committed states, %d kills, failed: %s%n",
-                    first - 1, agreedReads, warnedReads, committedStates, kills, failures.keySet());
+                    "Up to seed %d: %d reads at one point, %d refused, %d committed states, %d kills, failed: %s%n",
+                    first - 1, agreedReads, refusedReads, committedStates, kills, failures.keySet());
         }
     }
 
@@ -346,12 +348,17 @@ class RandomProjectsTest {
 
     private @Nullable String readDuring(Case each, int round) throws SQLException {
         try (Statement statement = server.sql().createStatement()) {
-            Map<String, List<String>> seen = read(each, statement, false);
-            List<List<Integer>> points = each.project().input().pointsOf(round);
-            if (statement.getWarnings() != null) {
-                warnedReads++;
+            Map<String, List<String>> seen;
+            try {
+                seen = read(each, statement, false);
+            } catch (SQLException e) {
+                if (!NO_ANSWER_YET.equals(e.getSQLState())) {
+                    throw e;
+                }
+                refusedReads++;
                 return null; // each table by itself is checked in its topic
             }
+            List<List<Integer>> points = each.project().input().pointsOf(round);
             agreedReads++;
             for (List<Integer> point : points) {
                 if (each.reference().at(point).equals(seen)) {
