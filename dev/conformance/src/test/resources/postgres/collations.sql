@@ -29,3 +29,4 @@ WITH RECURSIVE r (n, c) AS (SELECT 1, 'B' COLLATE "C" UNION ALL SELECT n + 1, c 
 SELECT id, precedes(name, 'B') AS a, precedes(name, 'B' COLLATE "C") AS b, precedes(name COLLATE "sv-x-icu", 'z') AS c, bytewise(name) < 'B' AS d, label(name COLLATE "C") < 'text B' AS e FROM t
 SELECT id, word < 'B' AS a FROM names_before('f')
 SELECT id FROM names_before('a' COLLATE "C")
+SELECT id, sorts_before(name COLLATE "C", 'B') AS a, sorts_after(name COLLATE "C", 'B') AS b FROM t

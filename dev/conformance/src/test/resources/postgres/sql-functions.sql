@@ -23,3 +23,5 @@ CREATE FUNCTION spans(size int) RETURNS SETOF span LANGUAGE sql AS $$ WITH w AS 
 CREATE FUNCTION precedes(a text, b text) RETURNS boolean LANGUAGE sql AS $$ SELECT a < b $$
 CREATE FUNCTION bytewise(a text) RETURNS text LANGUAGE sql AS $$ SELECT a COLLATE "C" $$
 CREATE FUNCTION names_before(bound text) RETURNS TABLE (id int, word text) LANGUAGE sql AS $$ SELECT id, name COLLATE "C" FROM t WHERE name < bound $$
+CREATE FUNCTION sorts_before(a text, b text) RETURNS boolean LANGUAGE sql RETURN a < b
+CREATE FUNCTION sorts_after(a text, b text) RETURNS boolean LANGUAGE sql AS $$ SELECT a > b $$

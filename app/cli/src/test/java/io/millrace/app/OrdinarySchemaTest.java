@@ -95,6 +95,23 @@ class OrdinarySchemaTest {
     }
 
     @Test
+    void aNumericWithoutAScaleIsNotRounded() throws Exception {
+        try (PortScript db = up.port()) {
+            assertThat(db.run("CREATE TABLE dust (id int PRIMARY KEY, free numeric, cents numeric(10, 2))"))
+                    .isEqualTo("0");
+            for (String write : List.of(
+                    "INSERT INTO dust VALUES (1, 4e-19, 0)",
+                    "INSERT INTO dust VALUES (1, '0.0000000000000000004', 0)",
+                    "COPY dust FROM STDIN <<1\t4e-19\t0⏎")) {
+                assertThat(db.run(write)).as(write).startsWith("22003").contains("18 decimal places");
+            }
+            assertThat(db.run(
+                            "INSERT INTO dust VALUES (1, 1 / 3.0, 0.125) ;; SELECT cents FROM dust ;; DROP TABLE dust"))
+                    .isEqualTo("1 [0.13] 0");
+        }
+    }
+
+    @Test
     void aDumpLoadsAndItsTablesBehaveTheSame(@TempDir Path other) throws Exception {
         postgres.execute(Files.readString(SCRIPTS.resolve("shop.sql")));
         String dump = other.resolve("dump.sql").toString();

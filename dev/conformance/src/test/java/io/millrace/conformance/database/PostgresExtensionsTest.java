@@ -18,6 +18,7 @@ import org.apache.flink.table.functions.TableFunction;
 import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -78,6 +79,15 @@ class PostgresExtensionsTest {
         SESSION.execute(PostgresView.statement("DROP VIEW IF EXISTS plain"));
         SESSION.execute(PostgresView.statement("CREATE VIEW plain AS " + postgres));
         assertThat(results(PostgresView.statement("TABLE plain"))).isEqualTo(expected);
+    }
+
+    @Test
+    void anAsofJoinTakesNanForTheGreatestValue() throws Exception {
+        String query = """
+                SELECT a.id, b.id AS found FROM (VALUES (1, 'NaN'::float8), (2, 5)) a (id, x)
+                ASOF JOIN (VALUES (7, 1::float8), (8, 'NaN')) b (id, x) ON a.x >= b.x""";
+        assertThat(results(PostgresView.statement(query)))
+                .isEqualTo(results(PostgresView.statement("SELECT * FROM (VALUES (1, 8), (2, 7)) v (id, found)")));
     }
 
     static Stream<String> asofJoins() {

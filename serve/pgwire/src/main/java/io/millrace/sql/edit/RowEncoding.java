@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class RowEncoding {
     private static final Pattern SIZED = Pattern.compile("(?:ARRAY<)*([A-Z_]+)\\((\\d+).*");
     private static final int MAX_YEAR = 9_999;
+
     private static final int NANO_DIGITS = 9;
 
     private final TableDescriptor table;
@@ -263,7 +264,7 @@ public final class RowEncoding {
         }
         Object fitted = value instanceof Temporal time ? rounded(time, size) : value;
         if (value instanceof BigDecimal decimal) {
-            fitted = decimal.setScale(types.get(index).scale(), RoundingMode.HALF_UP);
+            fitted = scaled(decimal, index);
         }
         if (!isInRange(fitted, type, size)) {
             throw new SqlFailure(
@@ -275,6 +276,19 @@ public final class RowEncoding {
             return number + 0.0;
         }
         return fitted instanceof Float number ? (Object) (number + 0.0f) : fitted;
+    }
+
+    private BigDecimal scaled(BigDecimal value, int index) {
+        int scale = types.get(index).scale();
+        BigDecimal scaled = value.setScale(scale, RoundingMode.HALF_UP);
+        if (types.get(index).hasFreeScale() && scaled.compareTo(value) != 0) {
+            throw new SqlFailure(
+                    SqlState.OUT_OF_RANGE,
+                    "value " + value + " has more than " + scale + " decimal places for column \""
+                            + columns.get(index).name() + "\"",
+                    "Round it, or declare the column as numeric(p, s).");
+        }
+        return scaled;
     }
 
     private static boolean isInRange(Object value, String type, int size) {

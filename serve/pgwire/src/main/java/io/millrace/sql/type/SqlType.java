@@ -148,4 +148,9 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
         return (precision == 0 ? "" : "(" + precision + (base == BaseType.BPCHAR ? "" : "," + scale) + ")")
                 + (isArray ? "[]" : "");
     }
+
+    /** Whether it stands for a {@code numeric} without a scale, which must not round a value. */
+    public boolean hasFreeScale() {
+        return base == BaseType.NUMERIC && precision == 38 && scale == 18;
+    }
 }

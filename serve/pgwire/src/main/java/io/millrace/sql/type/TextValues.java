@@ -134,7 +134,9 @@ public final class TextValues {
         if (value == null || Math.abs((long) value.scale()) > MAX_DIGITS) {
             throw new SqlFailure(SqlState.OUT_OF_RANGE, "a number has more than " + MAX_DIGITS + " digits");
         }
-        return type.precision() == 0 ? value : value.setScale(type.scale(), RoundingMode.HALF_UP);
+        boolean keepsDigits = type.precision() == 0
+                || (type.hasFreeScale() && value.stripTrailingZeros().scale() > type.scale());
+        return keepsDigits ? value : value.setScale(type.scale(), RoundingMode.HALF_UP);
     }
 
     static SqlFailure invalid(String type, String text) {

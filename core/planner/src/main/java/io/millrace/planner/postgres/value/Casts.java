@@ -3,6 +3,7 @@ package io.millrace.planner.postgres.value;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.plan.PlanCorrection;
+import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.postgres.ConversionKernels;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.math.BigDecimal;
@@ -160,6 +161,12 @@ public final class Casts {
         } else if (type.equals(Type.NUMERIC)
                 && (from == Kind.UNKNOWN || (from == Kind.NUMERIC && value.isConstant()))) {
             return kernel("numericUnrounded", type, to(value, type));
+        } else if (type.equals(Type.NUMERIC)
+                && from == Kind.NUMERIC
+                && value.type().scale() > Type.FREE_SCALE
+                && value.expression() instanceof InputReference) {
+            return kernel(
+                    "numericUnrounded", type, value); // a parameter or a stored value, unlike a quotient, is exact
         }
         return exactly(value, type);
     }
