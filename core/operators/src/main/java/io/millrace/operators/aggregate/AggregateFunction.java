@@ -8,6 +8,7 @@ import io.millrace.expression.user.ObjectAggregate;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.ExtraAggregate;
+import io.millrace.state.RowCodec;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -102,8 +103,15 @@ record AggregateFunction(String name, Function<GroupWords, Accumulators> accumul
             case "LAST_VALUE" -> endValue(true, argument, needsRetraction);
             case "SINGLE_VALUE" -> groups -> new SingleValueAccumulators(argument.copy(true));
             case "FOUND_VALUES" ->
-                groups -> new ValuesAccumulators(
-                        bag(), argument.copy(true), call.type(), true, () -> new FoundValuesBag(needsRetraction));
+                groups -> {
+                    RowCodec codec = new RowCodec(List.of(argument.copy(true)));
+                    return new ValuesAccumulators(
+                            bag(),
+                            argument.copy(true),
+                            call.type(),
+                            true,
+                            () -> new FoundValuesBag(codec, needsRetraction));
+                };
             case "LISTAGG" -> listAgg(needsRetraction);
             case "ARRAY_AGG" -> values(argument, call.type(), !call.ignoreNulls(), OrderedBag.Wanted.ARRAY);
             case "COLLECT" ->

@@ -1,10 +1,13 @@
 package io.millrace.operators.aggregate;
 
+import io.millrace.spill.RecordWriter;
+import io.millrace.state.RowCodec;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.table.data.GenericArrayData;
-import org.apache.flink.table.data.binary.BinaryStringData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,12 +18,16 @@ final class FoundValuesBag extends ValueBag {
     private static final GenericArrayData SEVERAL = new GenericArrayData(new Object[2]);
 
     private final boolean canRetract;
-    private final Map<@Nullable Object, Long> occurrences = new LinkedHashMap<>();
-    /** Whether values are arrays of bytes, which are equal only as texts. */
-    private boolean isBinary;
+    private final RowCodec codec;
+
+    /** By the bytes of each value, since equal arrays and rows can be objects that are not equal. */
+    private final Map<ByteBuffer, Found> occurrences = new LinkedHashMap<>();
+
+    private record Found(@Nullable Object value, long count) {}
 
     /** @param canRetract false if values are only added, so that two are as good as all */
-    FoundValuesBag(boolean canRetract) {
+    FoundValuesBag(RowCodec codec, boolean canRetract) {
+        this.codec = codec;
         this.canRetract = canRetract;
     }
 
@@ -37,18 +44,20 @@ final class FoundValuesBag extends ValueBag {
     }
 
     private void count(@Nullable Object value, long change) {
-        isBinary |= value instanceof byte[];
-        Object key = value instanceof byte[] bytes ? BinaryStringData.fromBytes(bytes) : value;
-        long count = occurrences.getOrDefault(key, 0L) + change;
+        RecordWriter bytes = new RecordWriter();
+        codec.writeValue(value, bytes);
+        ByteBuffer key = ByteBuffer.wrap(Arrays.copyOf(bytes.buffer(), bytes.size()));
+        Found before = occurrences.get(key);
+        long count = (before == null ? 0 : before.count) + change;
         if (count == 0) {
             occurrences.remove(key);
         } else {
-            occurrences.put(key, count);
+            occurrences.put(key, new Found(value, count));
         }
     }
 
     private boolean isSeveral() {
-        return occurrences.size() > 1 || occurrences.values().stream().anyMatch(count -> count != 1);
+        return occurrences.size() > 1 || occurrences.values().stream().anyMatch(found -> found.count != 1);
     }
 
     @Override
@@ -65,14 +74,10 @@ final class FoundValuesBag extends ValueBag {
 
     @Override
     void listTo(List<@Nullable Object> values, List<Long> counts) {
-        occurrences.forEach((value, count) -> {
-            values.add(valueOf(value));
-            counts.add(count);
-        });
-    }
-
-    private @Nullable Object valueOf(@Nullable Object key) {
-        return isBinary && key instanceof BinaryStringData text ? text.toBytes() : key;
+        for (Found found : occurrences.values()) {
+            values.add(found.value);
+            counts.add(found.count);
+        }
     }
 
     @Override
@@ -84,6 +89,6 @@ final class FoundValuesBag extends ValueBag {
         return isSeveral()
                 ? SEVERAL
                 : new GenericArrayData(
-                        new Object[] {valueOf(occurrences.keySet().iterator().next())});
+                        new Object[] {occurrences.values().iterator().next().value});
     }
 }
