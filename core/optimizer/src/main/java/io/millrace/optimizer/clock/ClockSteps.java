@@ -158,9 +158,12 @@ public final class ClockSteps {
             return value instanceof Symbol || (value instanceof Literal && !(value.type() instanceof TimeType))
                     ? value
                     : STEADY;
-        } else if (kernelName(value).equals("timestampTime") && isMonotonic(operand(value, 0))) {
+        } else if (Set.of("timestampTime", "exactTime", "timeOnFirstDay").contains(kernelName(value))
+                && isMonotonic(operand(value, 0))) {
             removed.add(ClockUnits.kernel("timestampDate", new DateType(), operand(value, 0)));
             return operand(value, 0);
+        } else if (kernelName(value).equals("dateAndTime") && operand(value, 0) instanceof Literal) {
+            return withoutSteps(operand(value, 1), removed);
         }
         return mapChildren(value, operand -> withoutSteps(operand, removed));
     }
