@@ -138,7 +138,7 @@ public sealed interface TableCondition {
         @Override
         public String warning(String table) {
             return "Table " + table + " has not been populated: "
-                    + (isRunning ? "its first load is not complete." : "a pipeline that it depends on does not run.");
+                    + (isRunning ? "its input is still being read." : "a pipeline that it depends on does not run.");
         }
 
         @Override
