@@ -7,6 +7,7 @@ import io.millrace.data.NearestName;
 import io.millrace.data.NotNativeException;
 import io.millrace.data.SecretOptions;
 import io.millrace.dataflow.TableDefinition;
+import io.millrace.plan.ArrayUses;
 import io.millrace.plan.InferredTable;
 import io.millrace.plan.postgres.ClientTypes;
 import java.util.Collection;
@@ -55,7 +56,7 @@ public final class TableOptions {
         this(table, "", new TreeSet<>());
         allow(OF_THE_PLAN);
         // Millrace adds these, and no message offers them.
-        Stream.of(ClientTypes.KEY, InferredTable.KEY, FollowedByDigest.KEY)
+        Stream.of(ClientTypes.KEY, InferredTable.KEY, FollowedByDigest.KEY, ArrayUses.KEY)
                 .filter(table.options()::containsKey)
                 .forEach(known::add);
     }

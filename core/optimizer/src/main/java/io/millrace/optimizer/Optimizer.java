@@ -4,6 +4,7 @@ import io.millrace.optimizer.clock.ClockInlining;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.optimizer.logical.PlanningContext;
+import io.millrace.optimizer.pass.ArrayUsePushdown;
 import io.millrace.optimizer.pass.ColumnPruning;
 import io.millrace.optimizer.pass.Decorrelation;
 import io.millrace.optimizer.pass.FilterPushdown;
@@ -53,7 +54,9 @@ public final class Optimizer {
                 simplify,
                 eachTree(
                         "extract JSON fields before joins",
-                        isRead ? UnaryOperator.identity() : new JsonFieldPushdown(context)::apply));
+                        isRead ? UnaryOperator.identity() : new JsonFieldPushdown(context)::apply),
+                new Pass(
+                        "tell scans how arrays are used", isRead ? UnaryOperator.identity() : ArrayUsePushdown::apply));
     }
 
     private static Pass eachTree(String name, UnaryOperator<LogicalNode> rewrite) {

@@ -66,7 +66,9 @@ record ColumnText(Column column, SqlDialect dialect, String name, String sql, Fu
             case INSTANT -> new Form(text, value -> instant(value, ZoneOffset.UTC) + "+00");
             case ARRAY ->
                 column.type().matches("(smallint|integer|bigint|boolean|text|uuid|character varying.*)\\[]")
-                        ? new Form("to_json(" + name + ")::text", JsonNode::toString)
+                        ? new Form(
+                                "to_json(" + name + ")::text",
+                                value -> (value.isObject() ? value.path(PostgresValues.ELEMENTS) : value).toString())
                         : null;
         };
     }

@@ -37,6 +37,11 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
     private static final int MAX_PRECISION = 1_000;
     private static final int LAST_YEAR = 5_874_897;
     private static final int FIRST_YEAR = -4_713;
+
+    /** The field with the elements of an array that does not start at 1. */
+    static final String ELEMENTS = "elements";
+
+    private static final Pattern BOUNDS = Pattern.compile("\\[(-?\\d+):-?\\d+]=");
     private static final Pattern FINITE = Pattern.compile("-?\\d.*");
     private static final Pattern ZONED = Pattern.compile("(\\d{4}-\\d\\d-\\d\\dT[\\d:.]+)([+-][\\d:]+)");
 
@@ -172,7 +177,7 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
         return (isPositive ? InfiniteTime.POSITIVE : InfiniteTime.NEGATIVE).text();
     }
 
-    /** A value in PostgreSQL's text form, as the feed's topic has it. An array that does not start at 1 stays text, with its bounds. */
+    /** A value in PostgreSQL's text form, as the feed's topic has it. An array that does not start at 1 is an object, or text if it has several dimensions. */
     static JsonNode json(String type, @Nullable String text) {
         if (text == null) {
             return NODES.nullNode();
@@ -182,6 +187,12 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
             return new ArrayText("float4", text.replace('[', '{').replace(']', '}')).parse();
         } else if (type.startsWith("_") && text.startsWith("{")) {
             return new ArrayText(type.substring(1), text).parse();
+        }
+        Matcher bounded = type.startsWith("_") ? BOUNDS.matcher(text) : null;
+        if (bounded != null && bounded.lookingAt()) {
+            return NODES.objectNode()
+                    .put("first", Integer.parseInt(bounded.group(1)))
+                    .set(ELEMENTS, json(type, text.substring(bounded.end())));
         }
         return switch (type) {
             case "bool" -> NODES.booleanNode(text.startsWith("t"));

@@ -353,7 +353,7 @@ class PostgresCopyTest {
                 DeclaredTable narrowed = declare("exact", "id INT, rate DECIMAL(4, 2)", options("exact"))) {
             execute("INSERT INTO exact VALUES (5, NULL, 2)");
             exact.await("1, null, 1.50, 36000120", "5, null, 2.00, null");
-            texts.await("1, null", "2, [3:3]={5}", "3, null", "4, null", "5, null");
+            texts.await("1, null", "2, {\"first\":3,\"elements\":[5]}", "3, null", "4, null", "5, null");
             assertThat(narrowed.awaitRefusal()).contains("would be rounded", "with 4 places");
         }
     }

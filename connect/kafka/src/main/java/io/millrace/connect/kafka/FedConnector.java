@@ -22,6 +22,7 @@ import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.Substream;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.plan.ArrayUses;
 import io.millrace.plan.postgres.ClientTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -389,6 +390,7 @@ public abstract class FedConnector implements KafkaBackedConnector {
         kafka.put(KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS.key(), bootstrapServers);
         kafka.put(KafkaConnectorOptions.TOPIC.key(), topic);
         kafka.putAll(ClientTypes.of(table.options()).asVariables());
+        kafka.putAll(ArrayUses.of(table.options()).asOptions());
         kafka.put(FactoryUtil.CONNECTOR.key(), fed.isKeyed() ? "upsert-kafka" : "kafka");
         if (!fed.isKeyed()) {
             kafka.putIfAbsent(KafkaConnectorOptions.SCAN_STARTUP_MODE.key(), "earliest-offset");

@@ -41,6 +41,11 @@ public final class ArrayKernels {
         return dimension == 1 && !array.isEmpty() ? array.size() : null;
     }
 
+    /** Unlike the length, it is right only for an array that starts at 1. */
+    public static @Nullable Integer arrayUpper(List<?> array, int dimension) {
+        return arrayLength(array, dimension);
+    }
+
     @AcceptsNull
     public static @Nullable List<?> arrayCat(@Nullable List<?> left, @Nullable List<?> right) {
         if (left == null || right == null) {

@@ -49,6 +49,12 @@ public record CatalogTable(
             partitionKeys = List.copyOf(partitionKeys);
             options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
         }
+
+        public Definition with(Map<String, String> moreOptions) {
+            Map<String, String> all = new LinkedHashMap<>(options);
+            all.putAll(moreOptions);
+            return new Definition(columns, watermarks, primaryKey, indexes, partitionKeys, bucketing, all, comment);
+        }
     }
 
     /** Columns by which rows are found. */

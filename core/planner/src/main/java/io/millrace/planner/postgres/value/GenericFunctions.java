@@ -62,18 +62,8 @@ public final class GenericFunctions {
 
     private void addArrays() {
         add("cardinality", 1, 1, a -> kernel("cardinality", Type.INT4, Operators.array(Matrices.flattened(a.get(0)))));
-        add(
-                "array_length",
-                2,
-                2,
-                a -> Matrices.isMatrix(a.get(0))
-                        ? Matrices.length(a.get(0), casts.implicit(a.get(1), Kind.INT4))
-                        : kernel(
-                                "arrayLength",
-                                Type.INT4,
-                                Operators.array(a.get(0)),
-                                casts.implicit(a.get(1), Kind.INT4)));
-        add("array_upper", 2, 2, a -> call("array_length", a));
+        add("array_length", 2, 2, a -> extent("arrayLength", a));
+        add("array_upper", 2, 2, a -> extent("arrayUpper", a));
         add(
                 "intset",
                 1,
@@ -125,6 +115,14 @@ public final class GenericFunctions {
                     Literals.text(element.code()),
                     casts.zoneFor(element));
         });
+    }
+
+    private Value extent(String name, List<Value> arguments) {
+        Value array = arguments.get(0);
+        Value dimension = casts.implicit(arguments.get(1), Kind.INT4);
+        return Matrices.isMatrix(array)
+                ? Matrices.length(array, dimension)
+                : kernel(name, Type.INT4, Operators.array(array), dimension);
     }
 
     private void addJson(String prefix, Type type) {

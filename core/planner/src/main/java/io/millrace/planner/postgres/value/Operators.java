@@ -387,9 +387,12 @@ public final class Operators {
         }
         Type type = array(container).type().element();
         Value position = index(index);
-        // Flink refuses a constant below 1.
-        return position.isNull() || (position.value() instanceof Integer constant && constant < 1)
-                ? Literals.of(null, type)
+        if (position.isNull()) {
+            return Literals.of(null, type);
+        }
+        // Flink refuses a constant below 1. A database's array can have that element, so the result is no constant.
+        return position.value() instanceof Integer constant && constant < 1
+                ? kernel("arrayElement", type, container, position)
                 : BuiltIns.of("ITEM", type, true, List.of(container, position));
     }
 

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,12 @@ final class JsonDecoder implements Decoder {
 
     private static JsonField field(DecoderRequest request, int index, JsonOptions options) {
         LogicalType type = request.type().getTypeAt(index);
+        Integer highestSubscript = options.arrayUses()
+                .highestSubscripts()
+                .get(request.type().getFieldNames().get(index));
+        if (highestSubscript != null && type instanceof ArrayType array) {
+            return new BoundedArrayField(array, highestSubscript, options);
+        }
         BitSet needed = request.neededFields().get(index);
         return needed == null ? JsonField.of(type, options) : RowField.of((RowType) type, needed, options);
     }

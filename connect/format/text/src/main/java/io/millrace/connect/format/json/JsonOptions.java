@@ -1,9 +1,11 @@
 package io.millrace.connect.format.json;
 
 import io.millrace.connect.TableOptions;
+import io.millrace.plan.ArrayUses;
 import io.millrace.plan.InferredTable;
 import io.millrace.plan.postgres.ClientTypes;
 import java.util.Locale;
+import java.util.Map;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.formats.json.JsonFormatOptions;
@@ -38,7 +40,8 @@ record JsonOptions(
         boolean isExact,
         boolean isInferred,
         boolean nestsJson,
-        @Nullable EpochUnit epochUnit) {
+        @Nullable EpochUnit epochUnit,
+        ArrayUses arrayUses) {
     /** Not an option of Flink: feeds set it for their topics, where a column can be declared with a time zone or without. */
     private static final ConfigOption<Boolean> DROP_OFFSETS =
             ConfigOptions.key("millrace.drop-offsets").booleanType().defaultValue(false);
@@ -68,7 +71,8 @@ record JsonOptions(
                 false,
                 false,
                 false,
-                null);
+                null,
+                new ArrayUses(Map.of()));
     }
 
     static JsonOptions read(TableOptions options) {
@@ -87,7 +91,8 @@ record JsonOptions(
                 isSet(options, EXACT) || isInferred,
                 isInferred,
                 ClientTypes.of(options.table().options()) == ClientTypes.POSTGRES,
-                options.find(EpochUnit.OPTION).orElse(null));
+                options.find(EpochUnit.OPTION).orElse(null),
+                ArrayUses.of(options.table().options()));
         if (read.failOnMissingField && read.ignoreParseErrors) {
             throw options.wrong(
                     "fail-on-missing-field and ignore-parse-errors of format 'json' are both true",
