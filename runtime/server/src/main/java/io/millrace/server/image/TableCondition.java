@@ -1,5 +1,6 @@
 package io.millrace.server.image;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.millrace.data.ErrorCode;
@@ -99,7 +100,7 @@ public sealed interface TableCondition {
             String pipeline,
             long rows,
             @Nullable String input,
-            @Nullable String reason) implements Refusal {
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String reason) implements Refusal {
         @Override
         public String warning(String table) {
             return "Table " + table + " has no result, because " + (rows == 1 ? "1 row fails" : rows + " rows fail")
