@@ -37,6 +37,38 @@ class TestStepsTest {
     }
 
     @Test
+    void aRowThatAJoinHasNoPartnersLeftForIsADeadLetter() throws Exception {
+        project.with("joins.sql", """
+                CREATE TABLE orders (id INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH (KAFKA);
+                CREATE TABLE payments (id INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH (KAFKA);
+                CREATE TABLE sales (id INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH (KAFKA);
+                CREATE TABLE prices (id INT PRIMARY KEY NOT ENFORCED, cents INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH (UPSERTS);
+                CREATE MATERIALIZED VIEW unpaid AS SELECT o.id FROM orders o LEFT JOIN payments p
+                ON p.id = o.id AND p.ts BETWEEN o.ts AND o.ts + INTERVAL '1' HOUR WHERE p.id IS NULL;
+                CREATE MATERIALIZED VIEW priced AS SELECT s.id, cents FROM sales s LEFT JOIN prices FOR SYSTEM_TIME AS OF s.ts p ON p.id = s.id;
+                """);
+        assertPasses("""
+                TEST 'interval';
+                INSERT INTO payments VALUES (1, '2025-01-01 08:10:00'), (2, '2025-01-01 12:00:00');
+                INSERT INTO orders VALUES (2, '2025-01-01 12:00:00');
+                INSERT INTO orders VALUES (1, '2025-01-01 08:00:00');
+                EXPECT DEAD LETTERS 'late';
+                EXPECT unpaid EMPTY;
+
+                TEST 'temporal';
+                INSERT INTO prices VALUES (1, 10, '2025-01-01 08:00:00');
+                INSERT INTO prices VALUES (1, 20, '2025-01-01 10:00:00');
+                INSERT INTO prices VALUES (2, 30, '2025-01-01 14:00:00');
+                INSERT INTO sales VALUES (1, '2025-01-01 12:00:00');
+                INSERT INTO sales VALUES (1, '2025-01-01 11:00:00');
+                INSERT INTO sales VALUES (1, '2025-01-01 09:00:00');
+                EXPECT DEAD LETTERS 'late';
+                INSERT INTO sales VALUES (2, '2025-01-01 14:00:00');
+                EXPECT priced VALUES (1, 20), (1, 20), (2, 30);
+                """);
+    }
+
+    @Test
     void layersAgreeWithDuckDbUnderRandomChanges() throws Exception {
         String joined = "SELECT id, region, amount FROM sales JOIN shops ON sales.shop = shops.shop WHERE amount > 1";
         String totals = "SELECT region, COUNT(*) AS n, SUM(amount) AS total FROM joined GROUP BY region";

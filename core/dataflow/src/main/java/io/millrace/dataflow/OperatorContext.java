@@ -22,6 +22,11 @@ public interface OperatorContext {
         countLateRows(1);
     }
 
+    /** Whether a late row becomes a dead letter. A join then leaves it out; otherwise it joins it with the rows that it still has, as Flink does. */
+    default boolean rejectsLateRows() {
+        return false;
+    }
+
     /**
      * The watermark by which the operator behind the next exchange judges this epoch's rows; Long.MIN_VALUE if it is not known. An operator
      * that combines rows before the exchange drops the late ones by it, while they are still single rows.

@@ -85,6 +85,11 @@ public final class LateRowLettersOperator extends WrappedOperator {
         }
 
         @Override
+        public boolean rejectsLateRows() {
+            return true;
+        }
+
+        @Override
         public void checkCanceled() {
             engine.checkCanceled();
         }

@@ -146,6 +146,7 @@ final class OperatorTable {
     private static final Set<Class<? extends PlanNode>> DROP_LATE_ROWS = Set.of(
             Deduplicate.class,
             GroupWindowAggregate.class,
+            IntervalJoin.class,
             LocalWindowAggregate.class,
             Match.class,
             OverAggregate.class,
@@ -217,8 +218,15 @@ final class OperatorTable {
 
     private OperatorFactory keepingLateRows(PlanNode node, OperatorFactory factory) {
         boolean keeps = configuration.get(EventTimeOptions.LATE_ROWS) == EventTimeOptions.LateRows.DEAD_LETTER
-                && DROP_LATE_ROWS.contains(node.getClass());
+                && (DROP_LATE_ROWS.contains(node.getClass()) || joinsEventsWithVersions(node));
         return keeps ? LateRowLettersOperator.factory(factory, inputs(node), expressions) : factory;
+    }
+
+    /** The changes of a row have its old time, and must not be left out for that. */
+    private boolean joinsEventsWithVersions(PlanNode node) {
+        return node instanceof TemporalJoin
+                && inputsWith(node, changes -> !changes.updates() && !changes.deletes())
+                        .contains(0);
     }
 
     private long maxAheadMillis() {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A row is kept while rows of the other input may come in time to match it. A kept row that has expired is dropped when a
  * row of the other input meets it, which it may still match, or when the timer of its key fires; if its side is an outer one
- * and it never matched, it comes out with nulls then. A row that comes too late to be kept is joined with what is there.
+ * and it never matched, it comes out with nulls then. A row behind the watermark may have lost partners: see {@link OperatorContext#rejectsLateRows}.
  */
 public final class IntervalJoinOperator implements Spillable.WithTimers {
     private static final int VERSION = 1;
@@ -56,6 +56,9 @@ public final class IntervalJoinOperator implements Spillable.WithTimers {
 
     private final KeyTable keys;
     private final IntervalSide[] sides;
+    /** Takes the late rows; null if they are joined. */
+    private @Nullable OperatorContext lateRows;
+
     private long watermark = Long.MIN_VALUE;
     /** Of both sides, by key. The due timers of a key fire together, the right one first, as in Flink. */
     private final TimeQueue timers = new TimeQueue();
@@ -131,6 +134,7 @@ public final class IntervalJoinOperator implements Spillable.WithTimers {
     @Override
     public void open(OperatorContext context) {
         evaluation = new OperatorEvaluation(context);
+        lateRows = isEventTime && context.rejectsLateRows() ? context : null;
     }
 
     /** The time that rows are judged by: before the first watermark, and before 1970, it is zero, as in Flink. */
@@ -140,6 +144,13 @@ public final class IntervalJoinOperator implements Spillable.WithTimers {
 
     @Override
     public void process(int input, Batch batch, Output output) {
+        Batch inTime = lateRows == null ? batch : withoutLateRows(input, batch, lateRows);
+        if (inTime.size() > 0) {
+            join(input, inTime, output);
+        }
+    }
+
+    private void join(int input, Batch batch, Output output) {
         int size = batch.size();
         keySlots = SlotArrays.scratch(keySlots, size);
         keys.findOrInsert(batch, joinKeys.columns()[input], keySlots);
@@ -163,6 +174,19 @@ public final class IntervalJoinOperator implements Spillable.WithTimers {
         for (int i = 0; i < size; i++) {
             forgetIfEmpty(keySlots[i]);
         }
+    }
+
+    private Batch withoutLateRows(int input, Batch batch, OperatorContext context) {
+        int[] inTime = new int[batch.size()];
+        int count = 0;
+        for (int row = 0; row < batch.size(); row++) {
+            if (time(input, batch, row, watermark) < watermark) {
+                context.dropLateRow(batch, row);
+            } else {
+                inTime[count++] = row;
+            }
+        }
+        return count == batch.size() ? batch : batch.gather(inTime, count);
     }
 
     private void filterMatches(int input, Batch batch) {

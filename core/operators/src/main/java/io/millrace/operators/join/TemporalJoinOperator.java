@@ -58,6 +58,9 @@ public final class TemporalJoinOperator implements Spillable.WithTimers {
     /** When a key is forgotten, whatever it has. */
     private final TimeToLive idle;
 
+    /** Takes the left rows whose version is gone; null if they are joined with none. */
+    private @Nullable OperatorContext lateRows;
+
     private long watermark = Long.MIN_VALUE;
 
     private EvaluationContext evaluation = EvaluationContext.of(0, EvaluationContext.NO_WATERMARK);
@@ -119,6 +122,7 @@ public final class TemporalJoinOperator implements Spillable.WithTimers {
     @Override
     public void open(OperatorContext context) {
         evaluation = new OperatorEvaluation(context);
+        lateRows = context.rejectsLateRows() ? context : null;
     }
 
     @Override
@@ -132,13 +136,28 @@ public final class TemporalJoinOperator implements Spillable.WithTimers {
         VersionedRows side = input == 0 ? waiting : versions;
         for (int row = 0; row < size; row++) {
             int key = keySlots[row];
-            if (input == 0) {
+            if (input == 0 && lateRows != null && hasLostVersion(key, side.time(batch, row), output)) {
+                lateRows.dropLateRow(batch, row);
+                continue;
+            } else if (input == 0) {
                 side.append(key, batch, row);
             } else {
                 side.put(key, batch, row);
             }
             setTimer(key, Math.min(timers[key], side.time(batch, row)));
         }
+    }
+
+    /** Versions are forgotten in their order, and the one that is valid at the watermark stays. */
+    private boolean hasLostVersion(int key, long time, Output output) {
+        if (time >= watermark) {
+            return false;
+        }
+        int count = collectVersions(key);
+        boolean isLost =
+                versionAt(key, count, time) == RowLists.NONE && versionAt(key, count, watermark) != RowLists.NONE;
+        emit(output); // frees the versions that were read from disk
+        return isLost;
     }
 
     private void addKeys() {

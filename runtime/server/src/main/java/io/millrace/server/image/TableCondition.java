@@ -100,7 +100,10 @@ public sealed interface TableCondition {
             String pipeline,
             long rows,
             @Nullable String input,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String reason) implements Refusal {
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String reason)
+            implements Refusal {
         @Override
         public String warning(String table) {
             return "Table " + table + " has no result, because " + (rows == 1 ? "1 row fails" : rows + " rows fail")
