@@ -133,6 +133,7 @@ class SharedMechanismsTest {
                         "OwnUserAcceptor",
                         "RoleAuthorizer",
                         "SegmentRoller",
+                        "ShareIsolation",
                         "TransactionDrain",
                         "ProduceClient", // puts record batches into a request
                         "FetchClient"); // takes the record batches out of a response

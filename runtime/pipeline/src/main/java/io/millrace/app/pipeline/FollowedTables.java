@@ -14,9 +14,9 @@ public final class FollowedTables {
     private FollowedTables() {}
 
     /** A sink outside Millrace would get all rows again, so only views follow a table. A lookup reads it anew anyway. */
-    public static List<PlannedTable> of(PlannedScript script) {
+    public static List<PlannedTable> of(PlannedScript script, TableTraits traits) {
         List<PlannedTable> tables = script.sources().stream()
-                .filter(table -> table.connector().equals("jdbc"))
+                .filter(table -> !table.isServed() && traits.hasDigest(table))
                 .toList();
         if (tables.isEmpty()
                 || script.sinks().isEmpty()

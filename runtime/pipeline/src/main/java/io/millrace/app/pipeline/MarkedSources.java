@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * @param identifiers of those, without quotes
  */
 record MarkedSources(Connectors others, String option, Set<String> identifiers) implements Connectors {
-    static Connectors of(PlannedScript script, Connectors connectors) {
+    static Connectors of(PlannedScript script, Connectors connectors, TableTraits traits) {
         Stream<PlannedTable> inferred =
                 script.sources().stream().filter(table -> table.isNamedFile() || InferredTable.is(table.options()));
         return marked(
                 marked(connectors, InferredTable.KEY, inferred),
                 FollowedByDigest.KEY,
-                FollowedTables.of(script).stream());
+                FollowedTables.of(script, traits).stream());
     }
 
     private static Connectors marked(Connectors connectors, String option, Stream<PlannedTable> tables) {

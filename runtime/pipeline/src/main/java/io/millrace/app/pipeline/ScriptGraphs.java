@@ -70,7 +70,11 @@ public final class ScriptGraphs {
                     EventTimeOptions.MAX_AHEAD.key(),
                     TimeUtils.formatWithHighestUnit(EventTimeOptions.DEFAULT_MAX_AHEAD));
         }
-        return GraphCompiler.prepare(plan, MarkedSources.of(script, connectors), settings, functions);
+        return GraphCompiler.prepare(
+                plan,
+                MarkedSources.of(script, connectors, new TableTraits(functions.classLoader())),
+                settings,
+                functions);
     }
 
     /** What the engine is told for a script with these options, in the server and in tests. */

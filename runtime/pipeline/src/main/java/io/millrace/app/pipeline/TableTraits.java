@@ -184,6 +184,10 @@ public final class TableTraits {
         return connector.convertedColumns(Objects.requireNonNull(connector.readBack(withSecrets(sink, Map.of()))));
     }
 
+    boolean hasDigest(PlannedTable table) {
+        return connectors().find(table.connector()) instanceof FollowedByDigest;
+    }
+
     /** See {@link FollowedByDigest#digest}; empty for a table of another kind. */
     public String digest(PlannedTable table) throws InterruptedException {
         return connector(table) instanceof FollowedByDigest followed

@@ -43,9 +43,9 @@ final class ChangedTables implements AutoCloseable {
         @Nullable
         Future<List<String>> reading;
 
-        Watch(PlannedScript script) {
+        Watch(PlannedScript script, TableTraits traits) {
             this.script = script;
-            this.tables = FollowedTables.of(script);
+            this.tables = FollowedTables.of(script, traits);
         }
     }
 
@@ -58,8 +58,9 @@ final class ChangedTables implements AutoCloseable {
             }
             Watch watch = watches.compute(
                     name,
-                    (same, old) ->
-                            old != null && old.script.planJson().equals(script.planJson()) ? old : new Watch(script));
+                    (same, old) -> old != null && old.script.planJson().equals(script.planJson())
+                            ? old
+                            : new Watch(script, traits));
             if (!watch.tables.isEmpty() && hasResults(supervisor) && mayHaveChanged(watch, traits)) {
                 var unused = supervisor.restart();
             }
