@@ -152,7 +152,7 @@ class ImportedDatabaseTest {
             }
             try (Server server = start("PGPASSWORD", "")) {
                 assertThat(verifyUnderWrites(database, server))
-                        .contains("funded different database", "daily equal database", "whole equal database");
+                        .contains("funded failed null", "daily equal database", "whole equal database");
                 assertThat(error(server, "above")).contains("2 rows fail");
                 database.execute("UPDATE wallets SET balance = 1; DELETE FROM wallets WHERE id = 'NaN'");
                 assertThat(server.ask("TABLE above")).isEqualTo("30");
