@@ -62,6 +62,24 @@ class CompleteInputTest {
     }
 
     @Test
+    void theRowsOfANewVersionAreNotReadWithTheTypesOfTheOldOne() throws Exception {
+        String sql = "CREATE TABLE tips (n int) " + KAFKA.formatted("tips")
+                + "CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS n FROM tips;";
+        write(sql);
+        try (RunningFolder up = new RunningFolder(folder, 1);
+                PortScript port = up.port()) {
+            up.post("/api/topics/tips", Map.of("n", 10));
+            up.awaitRows("total", "10");
+            write(sql.replace("sum(n)", "sum(n + 2.5)"));
+            RunningFolder.until("the new version is read", () -> {
+                String read = port.run("SELECT n::numeric(5, 1) FROM total");
+                assertThat(read).matches("(?s)\\[1(0\\.0|2\\.5)]|55000.*");
+                return read.equals("[12.5]");
+            });
+        }
+    }
+
+    @Test
     void aViewThatCannotLoadIsNotReadAsEmpty() throws Exception {
         try (PostgresServer postgres = PostgresServer.start("wal_level=logical")) {
             write("CREATE TABLE accounts (id int PRIMARY KEY) " + CDC.formatted(postgres.port(), "missing")

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = TableCondition.Behind.class, name = "behind"),
     @JsonSubTypes.Type(value = TableCondition.RowsLeftOut.class, name = "rows-left-out"),
     @JsonSubTypes.Type(value = TableCondition.DiffersFromPostgres.class, name = "differs-from-postgres"),
+    @JsonSubTypes.Type(value = TableCondition.Reshaped.class, name = "reshaped"),
     @JsonSubTypes.Type(value = TableCondition.Drifted.class, name = "drifted"),
     @JsonSubTypes.Type(value = TableCondition.FaultyPlan.class, name = "faulty-plan"),
     @JsonSubTypes.Type(value = TableCondition.EventsLost.class, name = "events-lost"),
@@ -184,6 +185,14 @@ public sealed interface TableCondition {
         public String warning(String table) {
             return "Table " + table
                     + " is taking more input than fits into one epoch, and has only a part of the resulting rows.";
+        }
+    }
+
+    /** Its rows are those of a new version, which its columns do not describe yet. */
+    record Reshaped() implements Refusal {
+        @Override
+        public String warning(String table) {
+            return "Table " + table + " is getting the columns of its new version.";
         }
     }
 

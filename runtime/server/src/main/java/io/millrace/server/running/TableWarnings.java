@@ -6,6 +6,7 @@ import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableState;
 import io.millrace.server.image.TableCondition;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the conditions of a table, for reads here and for replicas: what is wrong with the pipelines behind it, whether they run here or in a job. Thread-safe. */
@@ -87,8 +89,24 @@ public final class TableWarnings {
                     timeline.stoppedBehind(topic).keySet().stream().allMatch(this::isStarting)));
         } else if (timeline.isBetweenPoints(topic)) {
             return List.of(new TableCondition.BetweenPoints());
+        } else if (isReshaped(table.descriptor())) {
+            return List.of(new TableCondition.Reshaped());
         }
         return timeline.mixesPoints(topic) ? List.of(new TableCondition.MixedPoints()) : List.of();
+    }
+
+    /** A new version delivers its rows before the table is replaced. Read with a former type, they would be rounded or NULL. */
+    private boolean isReshaped(TableDescriptor table) {
+        String writer = timeline.writerOf(table.topic());
+        Supervisor supervisor = writer == null ? null : supervisors.apply(writer);
+        PlannedScript script = supervisor == null ? null : supervisor.deliveringScript();
+        return script != null
+                && script.sinks().stream()
+                        .filter(sink -> sink.isServed() && sink.name().equals(table.name()))
+                        .map(sink -> sink.columns().stream()
+                                .map(column -> new TableColumn(column.name(), column.type()))
+                                .collect(Collectors.toSet()))
+                        .anyMatch(columns -> !columns.containsAll(table.columns()));
     }
 
     /** One without a supervisor is about to get one, or runs in a job. */

@@ -253,6 +253,15 @@ public final class Supervisor implements AutoCloseable {
         return state.main() != null ? state.main() : state.script();
     }
 
+    /** The version whose rows are in the tables, or will be at any moment; null if none runs, or it is still catching up unseen. */
+    public @Nullable PlannedScript deliveringScript() {
+        SupervisorView view = driver.view();
+        RunningPipeline main = view.main();
+        return view.state().isTakingOver() || (main != null && main.isShown())
+                ? view.state().main()
+                : null;
+    }
+
     /** See {@link PipelineFactory#fault}. */
     public boolean hasFaultyPlan() {
         return factory.fault(name) != null;

@@ -297,12 +297,11 @@ final class PreparedQuery implements Prepared {
         long revision = session.tables().revision();
         QueryPlanner.Choice choice = isDescribedAsText ? null : bound(own -> own.choose(texts));
         QueryContext context = contexts.apply(choice == null ? null : choice.plan());
-        if (choice == null) {
-            return runText(arguments, texts, context);
+        if (revision != session.tables().revision()) {
+            return run(arguments, contexts); // the read may have waited for a table that was being replaced
         }
-        // The read may have waited for a table that was being altered.
-        return revision != session.tables().revision() && !context.hasTablesOf(choice.plan())
-                ? run(arguments, contexts)
+        return choice == null
+                ? runText(arguments, texts, context)
                 : run(choice, texts, columns(choice.plan()), context);
     }
 
