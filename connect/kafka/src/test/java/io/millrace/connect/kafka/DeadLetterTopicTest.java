@@ -49,6 +49,8 @@ class DeadLetterTopicTest {
                             "1700000000000",
                             "reason",
                             "no closing brace",
+                            "remembered",
+                            "true",
                             "pipeline",
                             "shop"));
             assertThat(headers(events.get(1)))
