@@ -98,7 +98,10 @@ final class MariaDbDialect implements Dialect {
     @Override
     public long prepareToWrite(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute("SET SESSION sql_mode = CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES')");
+            // A padded CHAR does not equal its key in MySQL's collations, so a deletion would find no row.
+            statement.execute(
+                    "SET SESSION sql_mode = REPLACE(CONCAT_WS(',', NULLIF(@@sql_mode, ''), 'STRICT_ALL_TABLES'),"
+                            + " 'PAD_CHAR_TO_FULL_LENGTH', 'STRICT_ALL_TABLES')");
             try (ResultSet limit = statement.executeQuery("SELECT @@max_allowed_packet")) {
                 return limit.next() ? limit.getLong(1) : Long.MAX_VALUE;
             }
