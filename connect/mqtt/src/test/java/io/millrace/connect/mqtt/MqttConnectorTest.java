@@ -262,6 +262,7 @@ class MqttConnectorTest {
         Map<String, String> options = options("x/{text}", "url", "tcp://127.0.0.1:" + broker.port());
         Map<String, String> reading = new HashMap<>(options);
         reading.put("topic", "x/#");
+        reading.put("log.accepted-gap", "2999-01-01T00:00:00Z"); // this broker forgets its sessions
         try (broker;
                 Sink sink = sink(options);
                 ReadTable table = ReadTable.start("away", reading)) {
