@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 public final class FollowedTables {
     private FollowedTables() {}
 
-    /** A sink outside Millrace would get all rows again, so only views follow a table. A lookup reads it anew anyway. */
+    /** A sink outside Millrace would get all rows again, so only views follow a table. A lookup always reads the current rows. */
     public static List<PlannedTable> of(PlannedScript script, TableTraits traits) {
         List<PlannedTable> tables = script.sources().stream()
                 .filter(table -> !table.isServed() && traits.hasDigest(table))
