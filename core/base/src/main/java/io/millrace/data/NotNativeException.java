@@ -1,8 +1,22 @@
 package io.millrace.data;
 
-/** The engine does not run a node or a function natively; the message says which and why, as a clause. */
+import org.jspecify.annotations.Nullable;
+
+/** The engine does not support a node, a function or an option. The message completes "Millrace does not support". */
 public final class NotNativeException extends RuntimeException {
+    private final @Nullable String hint;
+
     public NotNativeException(String reason) {
+        this(reason, null);
+    }
+
+    /** @param hint a way around, as a sentence */
+    public NotNativeException(String reason, @Nullable String hint) {
         super(reason);
+        this.hint = hint;
+    }
+
+    public @Nullable String hint() {
+        return hint;
     }
 }
