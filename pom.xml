@@ -9,7 +9,7 @@
   <name>Millrace</name>
   <description>A real-time data processing system: Kafka in, Flink SQL, live tables out, in one process.</description>
 
-  <!-- By layer: core <- infra <- {connect, serve} <- runtime <- app. dev is for tests and packaging (see ARCHITECTURE.md). -->
+  <!-- By layer: core <- infra <- {connect, serve} <- runtime <- app. dev is for tests, benchmarks and packaging (see ARCHITECTURE.md). -->
   <modules>
     <module>core/base</module>
     <module>core/data</module>
@@ -64,11 +64,11 @@
     <module>runtime/server</module>
     <module>runtime/deploy</module>
 
-    <module>app/bench</module>
     <module>app/cli</module>
 
     <module>dev/testkit</module>
     <module>dev/connector-testkit</module>
+    <module>dev/bench</module>
     <module>dev/architecture</module>
     <module>dev/distribution</module>
     <module>dev/conformance</module>
@@ -86,9 +86,12 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <flink.version>2.3.0</flink.version>
+    <flink.jdbc.version>4.1.0-2.2</flink.jdbc.version>
+    <openlineage.version>1.32.0</openlineage.version>
     <kafka.version>4.4.0</kafka.version>
     <!-- As in the Kafka clients. -->
     <lz4.version>1.11.2</lz4.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <zstd.version>1.5.7-17</zstd.version>
     <jackson.version>2.23.1</jackson.version>
     <debezium.version>3.8.0.Final</debezium.version>
@@ -376,11 +379,6 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-bench</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.millrace</groupId>
         <artifactId>millrace</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -632,6 +630,31 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.23.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.22.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>1.28.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>3.22.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-text</artifactId>
+        <version>1.15.0</version>
       </dependency>
       <dependency>
         <groupId>org.tukaani</groupId>

@@ -150,10 +150,6 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-bench</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId>
       <artifactId>millrace-planner</artifactId>
     </dependency>
     <dependency>
@@ -351,6 +347,26 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <!-- CommandProcess and what it uses, for the tests of dev/bench. -->
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <!-- Maven resolves it even for a build that compiles no tests. -->
+              <skip>false</skip>
+              <includes>
+                <include>io/millrace/app/*.class</include>
+              </includes>
+              <excludes>
+                <exclude>**/*Test.class</exclude>
+                <exclude>**/*Test$*.class</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -30,6 +30,14 @@
       <artifactId>millrace-connect-text</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+    </dependency>
     <!-- For .zst and .xz files; the dependencies of Commons Compress on them are optional. -->
     <dependency>
       <groupId>com.github.luben</groupId>

@@ -14,8 +14,6 @@
 
   <properties>
     <maven.compiler.release>${job.release}</maven.compiler.release>
-    <flink.jdbc.version>4.1.0-2.2</flink.jdbc.version>
-    <openlineage.version>1.32.0</openlineage.version>
   </properties>
 
   <dependencies>

@@ -14,8 +14,6 @@
 
   <properties>
     <maven.compiler.release>${job.release}</maven.compiler.release>
-    <!-- As in the Kafka clients. -->
-    <snappy.version>1.1.10.13</snappy.version>
     <parquet.version>1.18.2</parquet.version>
   </properties>
 

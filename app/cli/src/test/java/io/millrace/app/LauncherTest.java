@@ -68,7 +68,7 @@ class LauncherTest {
     void theLauncherAndTheManualNameModulesThatExist() throws Exception {
         String pom = Files.readString(ROOT.resolve("pom.xml"));
         for (String file : List.of("millrace", "HACKING.md", "CONFORMANCE.md", "docs/design/tests.md")) {
-            assertThat(Pattern.compile(" -pl (\\S+)")
+            assertThat(Pattern.compile("(?: -pl |\\bmodule=)([a-z]\\S+)")
                             .matcher(Files.readString(ROOT.resolve(file)))
                             .results())
                     .as(file)
@@ -118,6 +118,33 @@ class LauncherTest {
                     .doesNotContain("started", "Re-run Maven")
                     .endsWith("\n1");
         }
+    }
+
+    @Test
+    void buildsTheBenchmarksOnlyForBench() throws Exception {
+        Path libraries =
+                Files.createDirectories(checkout.resolve("dev/bench/target")).resolve("libraries.classpath");
+        Files.writeString(libraries, "/repository/millrace-1.jar:/repository/akka-2.jar");
+        program("jdk/bin/java", "#!/bin/sh\necho \"$*\"\n");
+
+        assertThat(call("./millrace", "up")).doesNotContain("bench", "akka");
+        assertThat(call("./millrace", "bench"))
+                .contains("dev/bench/target/lib/*:/repository/akka-2.jar io.millrace.bench.command.BenchCommand bench");
+        assertThat(call("./millrace", "bench")).doesNotContain("Building");
+
+        assertThat(Files.readAllLines(checkout.resolve("builds")))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("-pl app/cli "),
+                        second -> assertThat(second).contains("-pl dev/bench "));
+    }
+
+    @Test
+    void aPackageSaysWhereTheBenchmarksAre() throws Exception {
+        Files.move(checkout.resolve("app/cli"), checkout.resolve("app/lib"));
+
+        assertThat(call("./millrace", "bench", "stack"))
+                .isEqualTo(
+                        "millrace: a package has no benchmarks; run ./millrace bench in a checkout of Millrace's sources.\n2");
     }
 
     @Test

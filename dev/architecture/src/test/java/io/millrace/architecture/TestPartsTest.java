@@ -75,7 +75,7 @@ class TestPartsTest {
         for (MavenModule module : MavenModule.ALL) {
             String names = switch (module.folder()) {
                 case "dev/distribution" -> "\\w+(Test|IT)";
-                case "app/bench" -> "\\w+Test|Microbenchmarks"; // which only starts JMH, on request
+                case "dev/bench" -> "\\w+Test|Microbenchmarks"; // which only starts JMH, on request
                 case "dev/conformance" -> "\\w+Test|TpchBenchmark"; // a measurement, on request
                 default -> "\\w+Test";
             };

@@ -134,7 +134,7 @@ class ApiCompatibilityTest {
     /** The jar of the command line is in the program's folder only. */
     private static List<Path> jars(Path target, Path program, String artifactId) throws IOException {
         List<Path> jars = new ArrayList<>();
-        for (Path folder : Stream.of(target, target.resolve("unchecked"), program)
+        for (Path folder : Stream.of(target, target.resolve("unchecked"), target.resolve("lib"), program)
                 .filter(Files::isDirectory)
                 .toList()) {
             try (var found = Files.newDirectoryStream(folder, artifactId + "-[0-9]*.jar")) {

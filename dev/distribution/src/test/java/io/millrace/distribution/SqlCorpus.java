@@ -13,7 +13,7 @@ final class SqlCorpus {
     private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path OWN = CHECKOUT.resolve("dev/distribution/src/test/corpus");
     private static final Path CONFORMANCE = CHECKOUT.resolve("dev/conformance/src/test/resources");
-    private static final Path NEXMARK = CHECKOUT.resolve("app/bench/src/main/resources/nexmark");
+    private static final Path NEXMARK = CHECKOUT.resolve("dev/bench/src/main/resources/nexmark");
 
     /** @param expected text that the command prints */
     record Command(String name, List<String> arguments, List<String> expected) {}

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import io.millrace.data.MillraceException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
@@ -21,11 +22,16 @@ public final class Cli {
         if (arguments.length == 1 && (arguments[0].equals("--version") || arguments[0].equals("-V"))) {
             return Version.print(); // picocli would take most of the time
         }
+        return run(List.of(), arguments);
+    }
+
+    /** @param more commands besides the program's own */
+    public static int run(List<Class<?>> more, String... arguments) {
         RootCommand root = new RootCommand();
-        CommandLine commandLine = commandLine(root, arguments);
+        CommandLine commandLine = commandLine(root, more, arguments);
         String[] complete;
         try {
-            complete = ServiceSettings.into(() -> commandLine(new RootCommand(), arguments), arguments);
+            complete = ServiceSettings.into(() -> commandLine(new RootCommand(), more, arguments), arguments);
         } catch (MillraceException e) {
             ErrorReport.print(e, false, System.err);
             return ErrorReport.exitCode(e);
@@ -47,9 +53,10 @@ public final class Cli {
         return commandLine.execute(complete);
     }
 
-    private static CommandLine commandLine(RootCommand root, String... arguments) {
-        return root.commandLine(arguments)
-                .setCaseInsensitiveEnumValuesAllowed(true)
+    private static CommandLine commandLine(RootCommand root, List<Class<?>> more, String... arguments) {
+        CommandLine line = root.commandLine(arguments);
+        more.forEach(line::addSubcommand);
+        return line.setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
                 .setAbbreviatedOptionsAllowed(false)
                 .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))

@@ -72,7 +72,6 @@ final class CommandList {
                     List.of(
                             new Entry(McpCommand.class, "Give an AI assistant read-only tools"),
                             new Entry(InstallCommand.class, "Download optional libraries"),
-                            new Entry(BenchCommand.class, "Run benchmarks on this machine"),
                             new Entry(CompletionCommand.class, "Print a completion script for bash and zsh"),
                             new Entry(CommandLine.HelpCommand.class, "Show the options of a command"))));
 

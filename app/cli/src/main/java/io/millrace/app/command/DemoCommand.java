@@ -75,13 +75,6 @@ final class DemoCommand implements Callable<Integer> {
             description = "Replay the year N times, each a year later. Default: ${DEFAULT-VALUE}.")
     private int years = 1;
 
-    @Option(
-            names = "--compare",
-            description =
-                    "Write all order lines to the log, then run the same SQL over them on the native engine and on"
-                            + " Flink, each in a fresh process, and compare time and final tables.")
-    private boolean compare;
-
     @Mixin
     private EngineOptions engine = new EngineOptions();
 
@@ -116,7 +109,7 @@ final class DemoCommand implements Callable<Integer> {
             new UseCaseDemo(useCase, folder(), speedFactor(useCase.speed()), once, engine, page, alerts, sqlPort).run();
             return 0;
         }
-        checkTogether();
+
         double factor = speedFactor(RETAIL_SPEED);
         HttpAddress address = page.address(Path.of(""));
         Terminal terminal = new Terminal();
@@ -127,10 +120,6 @@ final class DemoCommand implements Callable<Integer> {
                 + folder.resolve("retail.sql").getFileName() + " ...");
         try (KafkaLog kafka = KafkaLog.embedded(null, 9092, terminal)) {
             createTopics(kafka);
-            if (compare) {
-                compare(kafka, folder, data, terminal);
-                return 0;
-            }
             try (SchemaRegistry schemas = SchemaRegistry.embedded(
                             new RegistryOptions(address.withPort(RegistryOptions.PORT), kafka.bootstrapServers()),
                             terminal);
@@ -177,47 +166,10 @@ final class DemoCommand implements Callable<Integer> {
                         "There is no demo " + name,
                         "The demos are: " + String.join(", ", summaries().keySet()) + ".",
                         null));
-        for (String option : List.of("--years", "--compare")) {
-            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                throw new MillraceException(ErrorCode.USAGE, option + " is for the demo " + RETAIL + " only");
-            }
+        if (spec.commandLine().getParseResult().hasMatchedOption("--years")) {
+            throw new MillraceException(ErrorCode.USAGE, "--years is for the demo " + RETAIL + " only");
         }
         return useCase;
-    }
-
-    /** A comparison has its own way of running; an option that it would not heed is refused. */
-    private void checkTogether() {
-        if (!compare) {
-            return;
-        }
-        for (String option : List.of(
-                "--speed",
-                "--once",
-                "--engine",
-                "--port",
-                "--host",
-                "--allow-host",
-                "--insecure",
-                "--notify",
-                "--objective")) {
-            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                throw new MillraceException(
-                        ErrorCode.USAGE,
-                        option + " cannot be combined with --compare",
-                        "--compare runs both engines at full speed, over order lines that are already in the log.",
-                        null);
-            }
-        }
-    }
-
-    private void compare(KafkaLog kafka, Path folder, Path data, Terminal terminal) throws Exception {
-        terminal.say("Writing " + years + " year(s) of order lines to topic " + RetailReplay.TOPIC + " ...");
-        try (RetailReplay replay = new RetailReplay(data, kafka.bootstrapServers(), Double.POSITIVE_INFINITY, years)) {
-            replay.run();
-        }
-        EngineComparison comparison =
-                new EngineComparison(kafka.bootstrapServers(), folder, engine.workers(), terminal);
-        System.out.println(comparison.run());
     }
 
     private void runOnce(

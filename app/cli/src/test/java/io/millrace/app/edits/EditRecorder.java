@@ -104,7 +104,7 @@ final class EditRecorder {
     }
 
     private void addNexmark() throws IOException {
-        Path folder = Path.of("app/bench/src/main/resources/nexmark");
+        Path folder = Path.of("dev/bench/src/main/resources/nexmark");
         String tables = read(folder.resolve("events-kafka.sql"))
                         .replace("${TOPIC}", "events")
                         .replace("${BOOTSTRAP_SERVERS}", "localhost:1")

@@ -60,7 +60,7 @@ final class CostOracle {
     private static List<View> ordinaryViews() throws IOException {
         SqlSession session = PostgresView.session(inputs(new CostTables(SMALL, false, 0).ordinary()), "UTC");
         List<View> views = new ArrayList<>();
-        Matcher view = VIEW.matcher(Files.readString(Path.of("../../app/bench/src/main/resources/shop/views.sql"))
+        Matcher view = VIEW.matcher(Files.readString(Path.of("../../dev/bench/src/main/resources/shop/views.sql"))
                 + Files.readString(Path.of("src/test/resources/costs/views.sql")));
         while (view.find()) {
             String query = view.group(2);

@@ -1,0 +1,3 @@
+/** The subcommands of {@code ./millrace bench}. */
+@org.jspecify.annotations.NullMarked
+package io.millrace.bench.command;
