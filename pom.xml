@@ -61,6 +61,7 @@
 
     <module>runtime/flink</module>
     <module>runtime/pipeline</module>
+    <module>runtime/upgrade</module>
     <module>runtime/server</module>
     <module>runtime/deploy</module>
 
@@ -365,6 +366,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-pipeline</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-upgrade</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -25,6 +25,18 @@
       <artifactId>millrace-engine</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Runs plans of Flink's optimizer on our engine. Without its dependencies, whose connectors would hide those of Flink's tests. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-upgrade</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-testkit</artifactId>

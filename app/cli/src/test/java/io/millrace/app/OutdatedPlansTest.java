@@ -61,7 +61,7 @@ class OutdatedPlansTest {
                 states.folderOf("refused").orElseThrow().resolve("plan.json"),
                 json -> replace(json.without("revision"), "sql", "COUNT", "RETIRED_COUNT"));
         try (RunningFolder up = new RunningFolder(folder, 4)) {
-            assertThat(up.command("logs")).contains("millrace reset scaled").doesNotContain("millrace reset above");
+
             awaitVerified("divided different fresh-plan");
 
             up.command("reset", "scaled");
@@ -98,10 +98,8 @@ class OutdatedPlansTest {
         try (RunningFolder up = new RunningFolder(folder, 1)) {
             RunningFolder.until(
                     "the correction waits", () -> up.text("/api/pipelines").contains("--keep-state"));
-            assertThat(up.text("/api/pipelines"))
-                    .contains("has not met your data")
-                    .doesNotContain("starting empty");
-            assertThat(up.text("/health")).contains("NaN");
+            assertThat(up.text("/api/pipelines")).contains("continues with the new plan");
+            assertThat(up.text("/health")).contains("plans its SQL differently");
 
             up.command("apply", "high", "--keep-state");
             RunningFolder.until(

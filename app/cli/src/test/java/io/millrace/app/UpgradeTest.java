@@ -90,9 +90,10 @@ class UpgradeTest {
         try (RunningFolder up = new RunningFolder(folder, PIPELINES_OF_58DA9967)) {
             resumes(up);
             exportsTheCommitLog(up);
+            aViewWithAnotherPlanWaitsUntilItIsAccepted(up);
             rightViewsKeepTheirHistory(up);
             wrongViewsAreRebuiltOrReported(up);
-            editsKeepTheStoredOperators(up);
+            editsKeepTheState(up);
             addsNewSalesToOldTotals(up);
             editsTheEditableTable(up);
             rollsBackAndForward(up);
@@ -111,6 +112,7 @@ class UpgradeTest {
         try (RunningFolder up = new RunningFolder(folder, PIPELINES_OF_58DA9967, "--confirm-restore")) {
             resumes(up);
             up.awaitRows("pages", "home");
+            aViewWithAnotherPlanWaitsUntilItIsAccepted(up);
             rightViewsKeepTheirHistory(up);
             addsNewSalesToOldTotals(up);
         }
@@ -160,6 +162,17 @@ class UpgradeTest {
         assertThat(read("millrace.served.pages")).hasSize(3);
     }
 
+    /** Its rows are right, but this release plans the subquery differently, and its first events are gone. */
+    private void aViewWithAnotherPlanWaitsUntilItIsAccepted(RunningFolder up) throws Exception {
+        RunningFolder.until(
+                "it waits", () -> up.text("/api/pipelines").contains("millrace apply largest_sale --rebuild"));
+        assertThat(up.get("/api/tables/largest_sale").path("error").toString()).contains("may have wrong rows");
+        command("apply", "largest_sale", "--keep-state");
+        command("restart", "largest_sale");
+        up.awaitRows("largest_sale", "1 3", "2 10", "3 null");
+        assertThat(command("logs")).doesNotContain("sale_counts runs a plan", "new version of sale_counts");
+    }
+
     private void rightViewsKeepTheirHistory(RunningFolder up) throws Exception {
         assertThat(read("sale")).isEmpty();
         up.post("/api/topics/sale", Map.of("client", 1, "units", 1));
@@ -169,18 +182,20 @@ class UpgradeTest {
         up.awaitRows("sale_counts", "Client1 3 6", "Client2 1 10", "Client3 1 7");
     }
 
-    /** This release plans the subquery differently, and its first events are gone. */
-    private void editsKeepTheStoredOperators(RunningFolder up) throws Exception {
+    /** The first events of the view are gone. */
+    private void editsKeepTheState(RunningFolder up) throws Exception {
         Path file = folder.resolve("clients.sql");
-        Files.writeString(file, Files.readString(file).replace("largest_sale", "best_sale"));
-        up.awaitRows("best_sale", "1 3", "2 10", "3 7");
-        String edited = Files.readString(file).replace("id, (SELECT max", "id, id * 2 AS twice, (SELECT max");
+        Files.writeString(file, Files.readString(file).replace("sale_counts", "counts"));
+        up.awaitRows("counts", "Client1 3 6", "Client2 1 10", "Client3 1 7");
+
+        String edited = Files.readString(file).replace("count(*) AS sales", "count(*) AS sales, count(*) * 2 AS twice");
         Files.writeString(draft.resolve("clients.sql"), edited);
-        assertThat(command("plan", "--from", draft.toString())).contains("best_sale: changes; no decision is needed");
+        assertThat(command("plan", "--from", draft.toString())).contains("counts: changes; no decision is needed");
         Files.writeString(file, edited);
-        up.awaitRows("best_sale", "1 2 3", "2 4 10", "3 6 7");
+        up.awaitRows("counts", "Client1 3 6 6", "Client2 1 2 10", "Client3 1 2 7");
         up.post("/api/topics/sale", Map.of("client", 1, "units", 4));
-        up.awaitRows("best_sale", "1 2 4", "2 4 10", "3 6 7");
+        up.awaitRows("counts", "Client1 4 8 10", "Client2 1 2 10", "Client3 1 2 7");
+        up.awaitRows("largest_sale", "1 4", "2 10", "3 7");
     }
 
     private void wrongViewsAreRebuiltOrReported(RunningFolder up) throws Exception {
@@ -208,6 +223,8 @@ class UpgradeTest {
         RunningFolder.until(
                 "the old plan is reported again",
                 () -> up.text("/api/tables/kept_units").contains("may have wrong rows"));
+        command("apply", "kept_units", "--keep-state");
+        assertThat(up.text("/api/tables/kept_units")).doesNotContain("may have wrong rows");
         command("reset", "kept_units");
         command("apply", "expired_units", "--rebuild");
 

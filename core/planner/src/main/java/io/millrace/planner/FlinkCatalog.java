@@ -10,7 +10,6 @@ import io.millrace.optimizer.build.NamedQueries;
 import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.planner.flinksql.InlineFunctions;
@@ -19,7 +18,6 @@ import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.catalog.SqlFunction;
 import io.millrace.planner.postgres.value.UserTypes;
-import io.millrace.planner.result.AppliedCorrections;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.FlinkEnvironment;
@@ -284,10 +282,5 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
     @Override
     public List<String> modelNames() {
         return List.of(session.flink.listModels());
-    }
-
-    @Override
-    public void noteCorrection(PlanCorrection correction) {
-        AppliedCorrections.add(session.flink.getConfig(), correction);
     }
 }

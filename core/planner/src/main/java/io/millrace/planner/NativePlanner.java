@@ -11,8 +11,6 @@ import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanWriter;
 import io.millrace.planner.collect.CollectTableFactory;
-import io.millrace.planner.faults.FormerFaults;
-import io.millrace.planner.result.AppliedCorrections;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.PlanBuilder;
 import io.millrace.rewrite.Rewrites;
@@ -88,7 +86,7 @@ public final class NativePlanner {
             BiConsumer<String, LogicalPlan> stages) {
         PlanBuilder plan = newPlan(environment);
         LogicalPlan written = plan.build(inserts, isMaintained);
-        FormerFaults.in(written).forEach(fault -> AppliedCorrections.add(environment.getConfig(), fault));
+
         return Optimizer.optimize(written, plan.context(), stages);
     }
 

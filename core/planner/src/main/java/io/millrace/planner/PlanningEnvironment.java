@@ -3,7 +3,6 @@ package io.millrace.planner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.WorkFolder;
 import io.millrace.optimizer.logical.LogicalPlan;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.postgres.ClientTypes;
@@ -27,7 +26,6 @@ import io.millrace.planner.flinksql.RecursiveSyntax;
 import io.millrace.planner.flinksql.StatementText;
 import io.millrace.planner.flinksql.SyntaxTraps;
 import io.millrace.planner.functions.SourceFunctions;
-import io.millrace.planner.result.AppliedCorrections;
 import io.millrace.planner.result.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -568,8 +566,8 @@ final class PlanningEnvironment {
         if (!RepeatedEvents.isDecided(options) && RepeatedEvents.matterIn(compiled, showsRows, analysis)) {
             options.put(KeyedChangelogs.OPTION.key(), "true");
         }
-        List<PlanCorrection> corrections = new ArrayList<>(AppliedCorrections.take(environment.getConfig()));
-        analysis.addEngineSettings(compiled, options, corrections);
+
+        analysis.addEngineSettings(compiled, options);
         return new PlannedScript(
                 new PlanDocument(json),
                 options,
@@ -581,7 +579,7 @@ final class PlanningEnvironment {
                 "",
                 List.of(),
                 sources.codeOf(json),
-                new PlannerRevision(PlannerRevision.CURRENT, corrections));
+                PlannerRevision.CURRENT);
     }
 
     SqlError translate(Throwable failure, SqlStatement statement) {

@@ -60,7 +60,7 @@ final class StateOptions {
             refuseFor("all input of this one is bounded: it is read from the beginning each time");
         }
         PipelineStates states = new PipelineStates(folder, new Addresses(log.address(), log.registry()), false);
-        states.graftWith(runtime.grafts());
+        states.comparePlansWith(runtime::computeTheSame);
         boolean hasRun = !isAnew
                 && states.has(name, states.withAnyStoredPlan(name, script)); // then the native engine has all of it
         Optional<NodeCoverage> foreign = engine == EngineChoice.FLINK || hasRun

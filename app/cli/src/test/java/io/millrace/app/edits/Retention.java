@@ -8,7 +8,7 @@ import io.millrace.planner.result.PlannedTable;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** How much state a new version takes, from least to most. {@link EditRecorder} compiles this against earlier releases too. */
+/** How much state a new version takes, from least to most.  */
 enum Retention {
     /** A source is read again. */
     NONE,

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,13 @@ public final class StateMapping {
             copy.matches.put(sink, new Match(from.graph().sinksOf(table).get(0).index(), true, List.of()));
         }
         return copy;
+    }
+
+    /** Whether both versions write the same tables, and compute the same rows for them. */
+    public boolean computesTheSame() {
+        return Stream.concat(from.graph().sinks().stream(), to.graph().sinks().stream())
+                .map(GraphNode.SinkNode::table)
+                .allMatch(table -> rows(from, table).equals(rows(to, table)));
     }
 
     /** Whether one query gives a table the same rows with the same key in both versions, whatever the names of its columns. */
@@ -302,19 +310,6 @@ public final class StateMapping {
                 addNeededSources(edge.from(), sources);
             }
         }
-    }
-
-    /** Ranks the mappings from one old version: it grows with each operator that takes state, and with each table that keeps its rows. */
-    public long retained() {
-        return newNodes()
-                        .filter(node -> to.isStateful(node) && isMatched(node))
-                        .map(node -> isExact(node) ? 2 : 1)
-                        .sum()
-                + to.graph().sinks().stream()
-                        .map(GraphNode.SinkNode::table)
-                        .mapToLong(table ->
-                                isUnchanged(table) ? 2 : hasSameRows(table) || formerName(table) != null ? 1 : 0)
-                        .sum();
     }
 
     /** Whether the new version has operators with state. */

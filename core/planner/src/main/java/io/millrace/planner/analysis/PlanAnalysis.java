@@ -2,7 +2,6 @@ package io.millrace.planner.analysis;
 
 import io.millrace.data.MillraceException;
 import io.millrace.plan.Plan;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.PlanException;
 import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
@@ -15,7 +14,6 @@ import io.millrace.plan.legacy.RisingRows;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.tables.ServedCatalog;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -60,8 +58,8 @@ public final class PlanAnalysis {
         }
     }
 
-    /** Adds the settings by which the engine runs a new plan differently from a stored one, where they matter, and the corrections that they are. */
-    public void addEngineSettings(String planJson, Map<String, String> settings, List<PlanCorrection> corrections) {
+    /** Adds the settings by which the engine runs a new plan differently from a stored one, where they matter. */
+    public void addEngineSettings(String planJson, Map<String, String> settings) {
         try {
             Plan plan = read(planJson);
             if (StructuredKeys.matterIn(plan)) {
@@ -70,7 +68,6 @@ public final class PlanAnalysis {
 
             if (retainsResults(plan)) {
                 settings.put(RetainedResults.OPTION.key(), "true");
-                corrections.add(PlanCorrection.RETRACTION);
             }
 
         } catch (PlanException | MillraceException e) {

@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 
 /** Decides which plans get {@link KeyedChangelogs}, and warns where repeated events still count twice. */
@@ -78,33 +77,11 @@ public final class RepeatedEvents {
                                         + "' = 'true'; before the query to keep one row for each key, or 'false' if no event is ever repeated."));
     }
 
-    /** For a script that runs with a stored plan, if only its own plan is normalized. */
-    static Optional<SqlWarning> warning(PlannedScript script, PlannedScript stored) {
-        if (!KeyedChangelogs.isOn(script.configuration()) || KeyedChangelogs.isOn(stored.configuration())) {
-            return Optional.empty();
-        }
-        return script.inserts().stream()
-                .findFirst()
-                .map(insert -> new SqlWarning(
-                        SqlWarning.Kind.REPEATED_EVENTS,
-                        insert.position(),
-                        "This pipeline keeps the state of an earlier release, in which a change event that is repeated, as in a"
-                                + " second snapshot, counts twice",
-                        "Write SET '" + OPTION + "' = 'true'; before the query to rebuild it with one row for each key,"
-                                + " or 'false' to keep the state through later edits."));
-    }
-
     /** What a script loses when Flink runs it, as a clause; empty if nothing. */
     public static Optional<String> onFlink(PlannedScript script) {
         Map<String, String> settings = script.configuration();
         return KeyedChangelogs.isOn(settings) && !settings.containsKey(FLINKS_OPTION)
                 ? Optional.of("a change event that is repeated counts twice, unless '" + FLINKS_OPTION + "' is true")
                 : Optional.empty();
-    }
-
-    /** The warnings of a script if it runs with a plan that an earlier release has made of it. */
-    public static List<SqlWarning> warningsWith(PlannedScript fresh, PlannedScript stored) {
-        return Stream.concat(fresh.warnings().stream(), warning(fresh, stored).stream())
-                .toList();
     }
 }

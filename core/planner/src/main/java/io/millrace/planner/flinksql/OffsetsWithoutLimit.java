@@ -1,13 +1,10 @@
 package io.millrace.planner.flinksql;
 
-import io.millrace.plan.PlanCorrection;
-import io.millrace.planner.result.AppliedCorrections;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.flink.table.api.TableConfig;
 
 /** Calcite takes {@code ORDER BY … OFFSET n} in a derived table or view for a mere order, and drops it. It keeps one that also has a limit. */
 final class OffsetsWithoutLimit {
@@ -16,7 +13,7 @@ final class OffsetsWithoutLimit {
 
     private OffsetsWithoutLimit() {}
 
-    static SqlStatement limited(SqlStatement statement, TableConfig config) {
+    static SqlStatement limited(SqlStatement statement) {
         List<SqlToken> tokens = statement.tokens();
         SqlStatement result = statement;
         for (int at = tokens.size() - 2; at >= 2; at--) {
@@ -28,7 +25,6 @@ final class OffsetsWithoutLimit {
                         : at + 2;
                 if (end == tokens.size() ? statement.kind() == StatementKind.CREATE_VIEW : endsTable(tokens, end)) {
                     result = result.withInserted(tokens.get(end - 1).end(), LIMIT);
-                    AppliedCorrections.add(config, PlanCorrection.OFFSET);
                 }
             }
         }

@@ -22,7 +22,7 @@ public final class StatementText {
 
     /** @param given a query, an insert, or what defines a view or table by a query */
     public static String of(TableEnvironmentInternal environment, SqlStatement given) {
-        SqlStatement statement = OffsetsWithoutLimit.limited(given, environment.getConfig());
+        SqlStatement statement = OffsetsWithoutLimit.limited(given);
         SqlStatement nullable = GrandTotalArguments.nullable(statement);
         // An error has to be reported for the text that the user wrote.
         return rewritten(

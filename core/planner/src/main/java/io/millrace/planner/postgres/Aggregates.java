@@ -9,7 +9,6 @@ import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.optimizer.logical.Aggregation;
 import io.millrace.optimizer.logical.Column;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.ExtraAggregate;
@@ -325,7 +324,6 @@ final class Aggregates {
         if (placement.hasAverages()) {
             return skipping((isRoot ? "STDDEV" : "VAR") + (isSample ? "_SAMP" : "_POP"), Type.FLOAT8, number);
         }
-        binding.catalog.noteCorrection(PlanCorrection.WINDOW_VARIANCE);
         Value deviations = skipping("$WELFORD_M2$1", Type.FLOAT8, number);
         Value count = skipping("COUNT", Type.INT8, number);
         Value divisor = isSample ? BuiltIns.strict("-", Type.INT8, count, Literals.integer(1)) : count;
@@ -357,9 +355,7 @@ final class Aggregates {
             return GenericFunctions.typed(kernel("jsonObject", Type.TEXT, pairs, Literals.text(" ")), json);
         } else if (name.startsWith("json")) {
             boolean hasLines = name.equals("json_agg") && value.origin() == Value.Origin.ROW;
-            if (hasLines) {
-                casts.note(PlanCorrection.VALUE_TEXT);
-            }
+
             Value elements = array(casts.inZone(value));
             Value text = hasLines
                     ? kernel("jsonLines", Type.TEXT, elements)
@@ -420,7 +416,6 @@ final class Aggregates {
                     code);
         }
         if (modifiers.isDistinct() && value.kind() == Kind.JSONB) {
-            binding.catalog.noteCorrection(PlanCorrection.EQUAL_VALUES);
             Value spellings = placed(
                     unplaced("ARRAY_AGG", value.type().array(), GenericFunctions.typed(value, value.type())), true);
             return kernel("withoutRepeats", value.type().array(), spellings, casts.code(value.type()));

@@ -4,7 +4,6 @@ import static io.millrace.optimizer.logical.Lists.append;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Scalars.readsOnly;
 
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Comparisons;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Source;
@@ -128,7 +127,6 @@ final class AsofJoin {
                     "An ASOF JOIN on a value of type " + pair.get(0).type(), "Convert it to text or a number.");
         }
         if (pair.get(0).kind().isFloat()) {
-            binding.casts.note(PlanCorrection.ASOF_NAN);
             pair = map(pair, each -> Value.kernel("floatSortKey", Type.INT8, each));
         } else if (pair.get(0).kind() == Kind.TEXT) {
             pair = map(pair, binding.casts.collations().keys(List.of(ofLeft, ofRight), !isKey));

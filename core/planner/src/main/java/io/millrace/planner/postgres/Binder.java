@@ -44,7 +44,7 @@ public final class Binder {
 
     /** The names of all built-in functions, sorted. */
     public static Set<String> functionNames() {
-        Casts casts = new Casts(ZoneOffset.UTC, UserTypes.NONE, correction -> {});
+        Casts casts = new Casts(ZoneOffset.UTC, UserTypes.NONE);
         Set<String> generic = new GenericFunctions(casts, new Operators(casts, false)).names();
         return Stream.of(
                         Functions.names(),

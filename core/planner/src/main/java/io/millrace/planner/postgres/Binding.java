@@ -134,7 +134,6 @@ final class Binding {
                 function == null || function.schemas().isEmpty()
                         ? catalog.types()
                         : catalog.types().withSearchPath(function.schemas()),
-                catalog::noteCorrection,
                 scales,
                 inputs != null);
         this.operators = new Operators(casts, inputs != null);

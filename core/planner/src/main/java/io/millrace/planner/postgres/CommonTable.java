@@ -10,7 +10,6 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.RecursionNode;
 import io.millrace.optimizer.logical.SetOperationNode;
 import io.millrace.optimizer.logical.WorkingTableNode;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
@@ -154,7 +153,6 @@ final class CommonTable {
                                         || type.scalar().kind().isFloat())) {
                     return all;
                 }
-                binding.catalog.noteCorrection(PlanCorrection.EQUAL_VALUES);
                 return all.distinct(binding);
             }
             requireSameKinds(types, needed);

@@ -16,7 +16,6 @@ import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LookupJoinNode;
 import io.millrace.optimizer.logical.TemporalJoinNode;
 import io.millrace.optimizer.logical.ValuesNode;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.syntax.Expr;
@@ -316,9 +315,7 @@ final class FromBinder {
         boolean isOrdered = !collectedOrder().isEmpty();
         boolean isNumbered = (needsElementOrder || isOrdered) && !SetFunctions.ascends(call);
         Unnest rows = Unnest.of(binding, array, source.hasOrdinality() || isNumbered);
-        if (isNumbered) {
-            binding.catalog.noteCorrection(PlanCorrection.ELEMENT_ORDER);
-        }
+
         if (needsElementOrder || isOrdered) {
             (isOrdered ? laterOrders : elementOrder)
                     .add(Block.Order.ascending((isNumbered ? rows.ordinality() : rows.element()).padded()));

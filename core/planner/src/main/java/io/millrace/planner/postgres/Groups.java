@@ -20,7 +20,6 @@ import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.TimeWindowNode;
 import io.millrace.optimizer.logical.TopNNode;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
@@ -172,7 +171,6 @@ final class Groups implements Aggregates.Placement {
         if (key == null || sets.stream().allMatch(set -> set.contains(key))) {
             return column;
         }
-        binding.catalog.noteCorrection(PlanCorrection.OUTER_KEY);
         return key.value;
     }
 

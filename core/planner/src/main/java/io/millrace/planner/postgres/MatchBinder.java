@@ -11,7 +11,6 @@ import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.MatchNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.ValuesNode;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Symbol;
 import io.millrace.planner.postgres.syntax.Expr;
@@ -198,9 +197,7 @@ final class MatchBinder {
 
     private Expression skip() {
         MatchClause.Skip skip = clause.skip();
-        if (skip == null) {
-            binding.casts.note(PlanCorrection.OVERLAPPING_MATCHES);
-        }
+
         String target = "SKIP_" + (skip == null ? MatchClause.Skip.Target.PAST_LAST_ROW : skip.target());
         return skip == null || skip.variable() == null
                 ? new Symbol("MATCH_RECOGNIZE_AFTER_OPTION", target, new SymbolType<>(false))

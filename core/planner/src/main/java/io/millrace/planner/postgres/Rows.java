@@ -17,7 +17,6 @@ import io.millrace.optimizer.logical.Lists;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.SortKey;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.value.Value;
@@ -122,8 +121,7 @@ final class Rows {
 
     private Expression valueOf(InputReference placeholder, Subquery subquery, List<Expression> conditions) {
         Map<Expression, Expression> values = joined.computeIfAbsent(placeholder, absent -> new HashMap<>());
-        List<Expression> fallible = Guards.fallibleParts(subquery);
-        Expression guard = fallible.isEmpty() || values.containsKey(Scalars.TRUE)
+        Expression guard = Guards.fallibleParts(subquery).isEmpty() || values.containsKey(Scalars.TRUE)
                 ? Scalars.TRUE
                 : and(conditions.stream()
                         .takeWhile(binding.context.effects()::isImmutable)
@@ -136,10 +134,6 @@ final class Rows {
             }
             if (!guard.equals(Scalars.TRUE)) {
                 own = Guards.apply(own, subqueries.evaluateOnce(guard));
-            }
-            // Other plans without the guard are right until a row fails, and then they report that row.
-            if (readsAny(guard, Scalars.references(fallible))) {
-                binding.catalog.noteCorrection(PlanCorrection.GUARDED_SUBQUERY);
             }
             value = own instanceof Scalar scalar
                     ? resolveWhere(scalar.result.apply(subqueries.scalar(scalar.query, scalar.value)), conditions)

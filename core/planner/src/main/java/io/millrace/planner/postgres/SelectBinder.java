@@ -10,7 +10,6 @@ import static io.millrace.optimizer.logical.Scalars.hasCall;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.TopNNode;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Expression;
 import io.millrace.planner.postgres.SubqueryBinder.KeySubqueries;
 import io.millrace.planner.postgres.catalog.LostOrder;
@@ -278,7 +277,6 @@ final class SelectBinder implements ExpressionBinder.SelectList {
                     || (earlier == 0 && (!key.value().isConstant() || groupedItems.containsKey(items.get(owner))))) {
                 return key;
             }
-            binding.catalog.noteCorrection(PlanCorrection.GROUPING_KEY);
             Value value = casts.resolved(key.value());
             // Groups tells keys apart by their expressions.
             Value own = earlier == 0

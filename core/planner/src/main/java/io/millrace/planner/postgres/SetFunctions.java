@@ -90,7 +90,7 @@ final class SetFunctions {
     /** The array of a call's rows. */
     static Value array(Casts casts, String name, List<Value> arguments) {
         Functions.requireCaseSensitive(name, arguments);
-        Functions.noteCorrections(casts, name, arguments);
+
         List<Overload> overloads = OVERLOADS.stream()
                 .filter(overload -> overload.name().equals(name))
                 .toList();

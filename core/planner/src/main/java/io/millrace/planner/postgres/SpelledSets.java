@@ -8,7 +8,6 @@ import static io.millrace.optimizer.logical.Lists.zip;
 import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.WindowNode;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.value.BuiltIns;
@@ -32,7 +31,6 @@ final class SpelledSets {
 
     /** Both sides have the same types. */
     Block combine(Query.SetOperation operation, Block left, Block right) {
-        binding.catalog.noteCorrection(PlanCorrection.EQUAL_VALUES);
         Side first = side(left, operation.isAll());
         Side second = side(right, operation.isAll());
         Block kept = new Block(

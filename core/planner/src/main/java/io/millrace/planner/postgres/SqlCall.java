@@ -15,7 +15,6 @@ import io.millrace.optimizer.logical.DependentJoinNode;
 import io.millrace.optimizer.logical.Keys;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.ValuesNode;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.planner.postgres.catalog.FunctionMatch;
 import io.millrace.planner.postgres.catalog.FunctionMatch.Argument;
@@ -236,9 +235,6 @@ final class SqlCall {
                             ? body.casts.resolved(value)
                             : body.casts.exactly(value, body.casts.type(type).unmodified()),
                     definition.query().isQuoted() ? map(arguments, Argument::value) : List.of());
-            if (!definition.query().isQuoted() && value.type().scalar().isCollated()) {
-                body.casts.note(PlanCorrection.COLLATION);
-            }
             return new Argument(
                     name,
                     keepsConstants && typed.isConstant() ? typed : Value.of(typed.expression(), typed.type()),

@@ -7,18 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.plan.LookupJoin;
 import io.millrace.plan.Plan;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.result.PlannedScript;
-import io.millrace.planner.result.PlannerRevision;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Queries that earlier planners got wrong are right, and their plans note the corrections that a stored plan does not show by itself. {@code RecordedEditsTest} has the stored plans. */
+/** Queries that earlier planners got wrong are right. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PlanCorrectionsTest {
@@ -54,74 +50,40 @@ class PlanCorrectionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            SUBQUERY | SELECT id, (SELECT SUM(m) FROM lines l WHERE l.n = a.id GROUP BY a.id) FROM accounts a
-            SUBQUERY | SELECT a.id, t.r FROM accounts a, LATERAL (SELECT RANK() OVER (ORDER BY m) AS r FROM lines l WHERE l.n = a.id) t
-            SUBQUERY | SELECT a.id, t.* FROM accounts a, LATERAL (SELECT g, COUNT(*), GROUPING(g) FROM lines l WHERE l.n = a.id GROUP BY \
+            SELECT id, (SELECT SUM(m) FROM lines l WHERE l.n = a.id GROUP BY a.id) FROM accounts a
+            SELECT a.id, t.r FROM accounts a, LATERAL (SELECT RANK() OVER (ORDER BY m) AS r FROM lines l WHERE l.n = a.id) t
+            SELECT a.id, t.* FROM accounts a, LATERAL (SELECT g, COUNT(*), GROUPING(g) FROM lines l WHERE l.n = a.id GROUP BY \
                        [[ROLLUP (g)::g UNION ALL SELECT NULL, COUNT(*), 1 FROM lines l WHERE l.n = a.id]]) t
-            SUBQUERY | SELECT a.id, t.* FROM accounts a, LATERAL (SELECT i.id, l.m FROM items i LEFT JOIN (SELECT * FROM lines WHERE n = a.id) l ON l.g = i.g) t
-                     | SELECT id, (SELECT MAX(m) FROM lines l WHERE l.n = a.id) FROM accounts a
-                     | SELECT id, (SELECT COALESCE(SUM(m), 0) FROM lines l WHERE l.n > a.n) FROM accounts a
-                     | SELECT id, (SELECT m FROM lines l WHERE l.g = a.g ORDER BY m LIMIT 1) FROM accounts a
-                     | SELECT i.id, l.g FROM items i LEFT JOIN lines l ON l.n = (SELECT MAX(id) FROM notes WHERE g = i.g)
-                     | SELECT id, (SELECT [[CARDINALITY(COLLECT(n))::COUNT(DISTINCT n)]] FROM lines l WHERE l.g = a.g) FROM accounts a
-            NULL_PARAMETER | SELECT id, (SELECT SUM(m + COALESCE(a.n, 0)) FROM lines l WHERE l.n = a.id) FROM accounts a
-            SUBQUERY | SELECT id, (SELECT SUM(m + COALESCE(a.k, 0)) FROM lines l WHERE l.n = a.id) FROM (SELECT id, NULLIF(n, 1) AS k FROM accounts) a
-            SUBQUERY | SELECT id, (SELECT SUM(m + a.id) FROM lines l WHERE l.n = a.id) FROM accounts a
-            NULL_JOIN | SELECT a.id, t.c, (SELECT MAX(m) FROM lines WHERE n = a.id) FROM accounts a JOIN \
+            SELECT a.id, t.* FROM accounts a, LATERAL (SELECT i.id, l.m FROM items i LEFT JOIN (SELECT * FROM lines WHERE n = a.id) l ON l.g = i.g) t
+            SELECT id, (SELECT MAX(m) FROM lines l WHERE l.n = a.id) FROM accounts a
+            SELECT id, (SELECT COALESCE(SUM(m), 0) FROM lines l WHERE l.n > a.n) FROM accounts a
+            SELECT id, (SELECT m FROM lines l WHERE l.g = a.g ORDER BY m LIMIT 1) FROM accounts a
+            SELECT i.id, l.g FROM items i LEFT JOIN lines l ON l.n = (SELECT MAX(id) FROM notes WHERE g = i.g)
+            SELECT id, (SELECT [[CARDINALITY(COLLECT(n))::COUNT(DISTINCT n)]] FROM lines l WHERE l.g = a.g) FROM accounts a
+            SELECT id, (SELECT SUM(m + COALESCE(a.n, 0)) FROM lines l WHERE l.n = a.id) FROM accounts a
+            SELECT id, (SELECT SUM(m + COALESCE(a.k, 0)) FROM lines l WHERE l.n = a.id) FROM (SELECT id, NULLIF(n, 1) AS k FROM accounts) a
+            SELECT id, (SELECT SUM(m + a.id) FROM lines l WHERE l.n = a.id) FROM accounts a
+            SELECT a.id, t.c, (SELECT MAX(m) FROM lines WHERE n = a.id) FROM accounts a JOIN \
                        (SELECT d.g, COUNT(i.id) AS c FROM (SELECT DISTINCT g FROM accounts) d LEFT JOIN items i ON i.g = d.g GROUP BY d.g) t ON t.g = a.g
-            | SELECT g, COUNT(*), SUM(12 / [[n::NULLIF(n, 0)]]) FILTER (WHERE n <> 0) FROM items GROUP BY g
-            | SELECT g, COUNT(*), COUNT(DISTINCT ARRAY[12 / [[(id - 1)::NULLIF(id - 1, 0)]] ]) FILTER (WHERE id <> 1) FROM items GROUP BY g
-                     | SELECT g, SUM(n * id) FILTER (WHERE n > 0), SUM(CAST(n AS BIGINT)) FILTER (WHERE n > 1) FROM items GROUP BY g
-            CONSTANT | SELECT id, TRY_CAST(n * 100 AS TINYINT) FROM items WHERE n = 2
-                     | SELECT id, TRY_CAST(n * 100 AS TINYINT), UPPER('a'), 1.5 * 3, DATE '2024-02-28' < DATE '2024-03-01' FROM items WHERE n = 1
-            | SELECT g, COUNT(*) FROM items WHERE id < 0 GROUP BY ROLLUP (g) HAVING g IS NULL
-            | SELECT g, b, COUNT(*) FROM items WHERE id < 0 GROUP BY CUBE (g, b) HAVING GROUPING(b) = 1
-                     | SELECT g, COUNT(*) FROM items GROUP BY ROLLUP (g) HAVING g IS NOT NULL
-            REMOVED_JOIN | SELECT l.*, s.m FROM lines l LEFT JOIN items i ON l.n = i.id LEFT JOIN stock s ON l.n = s.id AND s.n > i.id
-            | SELECT MAX(m) FROM (SELECT CAST(MAX(n) AS VARCHAR) AS m FROM events GROUP BY id)
-            | SELECT g, MAX(c), MIN(m) FROM (SELECT g, COUNT(*) AS c, MIN(n) AS m FROM events GROUP BY id, g) GROUP BY g
-            | SELECT id, MIN(n) AS m FROM events GROUP BY id ORDER BY m NULLS FIRST, id LIMIT 2
-            | SELECT id, COUNT(*) AS c, MAX(n) AS m FROM events GROUP BY id ORDER BY c DESC, m DESC NULLS LAST, id LIMIT 2
-            OFFSET | SELECT SUM(m), COUNT(*) FROM (SELECT m FROM lines ORDER BY m OFFSET 2 ROWS) x
-            OFFSET | SELECT id, (SELECT COUNT(*) FROM (SELECT g FROM notes l WHERE l.n = a.id ORDER BY g OFFSET 1) x) FROM accounts a
-            OFFSET | WITH x AS (SELECT n FROM notes ORDER BY n DESC OFFSET 3) SELECT DISTINCT n FROM x
+            SELECT g, COUNT(*), SUM(12 / [[n::NULLIF(n, 0)]]) FILTER (WHERE n <> 0) FROM items GROUP BY g
+            SELECT g, COUNT(*), COUNT(DISTINCT ARRAY[12 / [[(id - 1)::NULLIF(id - 1, 0)]] ]) FILTER (WHERE id <> 1) FROM items GROUP BY g
+            SELECT g, SUM(n * id) FILTER (WHERE n > 0), SUM(CAST(n AS BIGINT)) FILTER (WHERE n > 1) FROM items GROUP BY g
+            SELECT id, TRY_CAST(n * 100 AS TINYINT) FROM items WHERE n = 2
+            SELECT id, TRY_CAST(n * 100 AS TINYINT), UPPER('a'), 1.5 * 3, DATE '2024-02-28' < DATE '2024-03-01' FROM items WHERE n = 1
+            SELECT g, COUNT(*) FROM items WHERE id < 0 GROUP BY ROLLUP (g) HAVING g IS NULL
+            SELECT g, b, COUNT(*) FROM items WHERE id < 0 GROUP BY CUBE (g, b) HAVING GROUPING(b) = 1
+            SELECT g, COUNT(*) FROM items GROUP BY ROLLUP (g) HAVING g IS NOT NULL
+            SELECT l.*, s.m FROM lines l LEFT JOIN items i ON l.n = i.id LEFT JOIN stock s ON l.n = s.id AND s.n > i.id
+            SELECT MAX(m) FROM (SELECT CAST(MAX(n) AS VARCHAR) AS m FROM events GROUP BY id)
+            SELECT g, MAX(c), MIN(m) FROM (SELECT g, COUNT(*) AS c, MIN(n) AS m FROM events GROUP BY id, g) GROUP BY g
+            SELECT id, MIN(n) AS m FROM events GROUP BY id ORDER BY m NULLS FIRST, id LIMIT 2
+            SELECT id, COUNT(*) AS c, MAX(n) AS m FROM events GROUP BY id ORDER BY c DESC, m DESC NULLS LAST, id LIMIT 2
+            SELECT SUM(m), COUNT(*) FROM (SELECT m FROM lines ORDER BY m OFFSET 2 ROWS) x
+            SELECT id, (SELECT COUNT(*) FROM (SELECT g FROM notes l WHERE l.n = a.id ORDER BY g OFFSET 1) x) FROM accounts a
+            WITH x AS (SELECT n FROM notes ORDER BY n DESC OFFSET 3) SELECT DISTINCT n FROM x
             """)
-    void aQueryIsRightAndNamesItsCorrection(@Nullable PlanCorrection correction, String sql) {
+    void aQueryIsRight(String sql) {
         judge.assertEqual(sql, 3);
-
-        assertThat(plan(sql).revision())
-                .isEqualTo(new PlannerRevision(
-                        PlannerRevision.CURRENT, Stream.ofNullable(correction).toList()));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"ROLLUP (i.b), true", "i.b, false", "ROLLUP (o.g), false"})
-    void anOuterColumnInGroupingSetsNamesItsCorrection(String groups, boolean isCorrected) {
-        String sql = "SELECT x.* FROM items i, LATERAL (SELECT i.b, count(*) FROM notes o GROUP BY " + groups + ") x";
-        PlannerRevision revision =
-                session.planQuery(PostgresView.statement(sql), true).script().revision();
-
-        assertThat(revision.corrections().contains(PlanCorrection.OUTER_KEY)).isEqualTo(isCorrected);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-        NAN_COMPARISON   | SELECT id FROM t WHERE ratio > 1.5
-                         | SELECT id FROM t WHERE ratio < 1.5 AND ratio <> 0 AND price > 1.5
-        EQUAL_VALUES     | SELECT round(ratio), count(*) FROM t GROUP BY 1
-        EQUAL_VALUES     | SELECT took FROM typed EXCEPT SELECT took FROM typed WHERE k = 1
-                         | SELECT took, email, count(DISTINCT took) FROM typed GROUP BY 1, 2
-                         | SELECT k, max(ratio), stddev(ratio), array_agg(id ORDER BY ratio) FROM t GROUP BY k
-        WINDOW_VARIANCE  | SELECT id, stddev(ratio) OVER (ORDER BY id) FROM t
-        GROUPING_KEY     | SELECT 1 + 1, count(*) FROM t GROUP BY ROLLUP (1 + 1)
-        GROUPING_KEY     | SELECT k AS a, k AS b, count(*) FROM t GROUP BY a, ROLLUP (b)
-                         | SELECT k AS a, k AS b, count(*) FROM t GROUP BY GROUPING SETS ((a), (k, n), ())
-        GUARDED_SUBQUERY | SELECT id, CASE WHEN n <> 0 THEN (SELECT k FROM u WHERE u.id = 9 / t.n) END FROM t
-                         | SELECT id, CASE WHEN n <> 0 THEN (SELECT k FROM u WHERE u.id = t.n) END FROM t
-        """)
-    void aViewInPostgresDialectNamesItsCorrection(@Nullable PlanCorrection correction, String sql) {
-        assertThat(postgresView(sql).revision().corrections())
-                .isEqualTo(Stream.ofNullable(correction).toList());
     }
 
     @ParameterizedTest
@@ -147,8 +109,6 @@ class PlanCorrectionsTest {
                             .sql();
 
             judge.assertEqual(sql, 3);
-            assertThat(plan(sql).revision().corrections().contains(PlanCorrection.RETRACTION))
-                    .isEqualTo(table.stream() != InputTable.Stream.APPEND);
         }
     }
 

@@ -9,7 +9,6 @@ import io.millrace.flink.job.JobJar;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.OptimizerChoice;
-import io.millrace.planner.PlanCorrections;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.catalog.StandaloneScript;
@@ -67,8 +66,7 @@ public final class EarlierJob {
     /** Not those of our optimizer with a fault that it has corrected since. */
     private List<PlannedScript> cached(PlannedScript fresh) {
         return Planner.cachedPlans(fresh.sql(), runtime.plannerOptions()).stream()
-                .filter(each -> !isFinal(each.planJson())
-                        || PlanCorrections.between(each, fresh).isEmpty())
+                .filter(each -> !isFinal(each.planJson()) || !each.revision().isOlder())
                 .toList();
     }
 

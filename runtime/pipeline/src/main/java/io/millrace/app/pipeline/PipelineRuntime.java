@@ -35,7 +35,6 @@ public final class PipelineRuntime implements AutoCloseable {
     private final String bootstrapServers;
     private final TableTraits traits;
     private final PipelineStarter starter;
-    private final GraftedPlans grafts;
 
     private PipelineRuntime(UserLibraries libraries, String bootstrapServers, Terminal terminal, boolean isOnline) {
         this.libraries = libraries;
@@ -46,7 +45,6 @@ public final class PipelineRuntime implements AutoCloseable {
         this.traits = new TableTraits(libraries.classLoader());
         this.starter = new PipelineStarter(
                 ConnectorSet.create(libraries.classLoader()), traits, libraries.classLoader(), terminal);
-        this.grafts = new GraftedPlans(this, starter);
     }
 
     private static PlannerOptions plannerOptions(UserLibraries libraries) {
@@ -106,8 +104,10 @@ public final class PipelineRuntime implements AutoCloseable {
         return plan(FunctionFolder.of(version).attachTo(Script.of("a stored version", sql)));
     }
 
-    public GraftedPlans grafts() {
-        return grafts;
+    /** Whether two plans compute the same rows by their fingerprints; false if one of them cannot be compiled here. */
+    public boolean computeTheSame(PlannedScript stored, PlannedScript fresh) {
+        StateMapping mapping = compare(stored, fresh, List.of());
+        return mapping != null && mapping.computesTheSame();
     }
 
     public FunctionJars functionJars() {
@@ -142,6 +142,10 @@ public final class PipelineRuntime implements AutoCloseable {
                 || old.changedFunctions(next).stream().anyMatch(ZoneUse::isZone)) {
             return null;
         }
+        return compare(old, next, renamings);
+    }
+
+    private @Nullable StateMapping compare(PlannedScript old, PlannedScript next, List<SourceRenaming> renamings) {
         try {
             return starter.version(old, renamings, changedCalls(old, next))
                     .flatMap(from -> starter.version(next).map(to -> new StateMapping(from, to)))

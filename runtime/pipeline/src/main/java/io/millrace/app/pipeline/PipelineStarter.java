@@ -141,7 +141,11 @@ public final class PipelineStarter {
             script = place.transitions() == null
                     ? states.withAnyStoredPlan(name, newest)
                     : states.withStoredPlan(name, newest);
-            PlanFaults.notice(name, script, newest).ifPresent(terminal::say);
+            if (states.isOutdated(name, script, newest)) {
+                terminal.say(
+                        "warning: " + name + " resumes with the plan of an earlier release, which can give wrong rows."
+                                + " With --begin-anew, it discards its state and is computed from the input that is left.");
+            }
         }
         SqlWarning.aboutResults(newest.warnings()).forEach(warning -> terminal.say(warning.render()));
         if (engine == EngineChoice.FLINK) {

@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -55,7 +55,10 @@ public final class PipelineStates {
     private final Map<String, PipelineVersions> assumed = new HashMap<>();
 
     private volatile StateMirror mirror = StateMirror.NONE;
-    private volatile BiFunction<String, PlannedScript, PlannedScript> edits = (pipeline, script) -> script;
+    private volatile BiPredicate<PlannedScript, PlannedScript> comparison = PlannedScript::runsLike;
+
+    /** The ids of stored and fresh plans that compute the same. A start asks dozens of times, and each comparison compiles both. */
+    private final Set<List<String>> equalPlans = ConcurrentHashMap.newKeySet();
     /** By state folder, those that no pipeline has taken yet. */
     private final Map<Path, StandbyReplica> replicas = new ConcurrentHashMap<>();
 
@@ -86,15 +89,16 @@ public final class PipelineStates {
         mirror = newMirror;
     }
 
-    /** Has edits keep the nodes of plans that Flink's optimizer has made. */
-    public void graftWith(GraftedPlans grafts) {
-        edits = new GraftSources(this, grafts)::version;
+    /** @param computeTheSame judges a plan of an older planner beside today's; without it, their texts must be equal */
+    public void comparePlansWith(BiPredicate<PlannedScript, PlannedScript> computeTheSame) {
+        comparison = computeTheSame;
     }
 
     /** The same states as if a pipeline had these versions. Its versions cannot be changed through it. */
     PipelineStates viewWith(String pipeline, PipelineVersions versions) {
         PipelineStates view = new PipelineStates(root, addresses, isSynced, ids, folders);
         view.assumed.put(pipeline, versions);
+        view.comparison = comparison;
         return view;
     }
 
@@ -188,17 +192,39 @@ public final class PipelineStates {
     }
 
     /**
-     * The version that a script stands for. That is the stored plan of the same SQL, however this release would plan it, unless the
-     * script corrects that plan: then it is a new version, as after an edit. A new version may {@linkplain #graftWith take stored nodes}.
+     * The version that a script stands for. That is the stored plan of the same SQL, however this release would plan it, unless that
+     * {@linkplain #isOutdated is outdated}: then the script is a new version, as after an edit.
      */
     public PlannedScript withStoredPlan(String pipeline, PlannedScript script) {
-        return withStoredPlan(
-                pipeline,
-                script,
-                stored -> PlanFaults.correctedBy(stored, script).isEmpty());
+        return withStoredPlan(pipeline, script, stored -> !isOutdated(pipeline, stored, script));
     }
 
-    /** The same with a faulty plan too, where no new version can be built beside it. */
+    /**
+     * Whether a stored plan may give wrong rows: an older planner has made it, it computes something else than today's plan, and the user has
+     * not {@linkplain #accept accepted} it.
+     *
+     * @param fresh this release's plan of the same SQL
+     */
+    public boolean isOutdated(String pipeline, PlannedScript stored, PlannedScript fresh) {
+        if (!stored.revision().isOlder() || computeTheSame(stored, fresh)) {
+            return false;
+        }
+        List<String> both = List.of(id(stored), id(fresh));
+        if (equalPlans.contains(both) || AcceptedPlan.holds(stateFolder(pipeline, id(stored)), id(fresh))) {
+            return false;
+        } else if (comparison.test(stored, fresh)) {
+            equalPlans.add(both);
+            return false;
+        }
+        return true;
+    }
+
+    /** Records the user's decision that an outdated plan is right, and stays in place of the fresh one. */
+    public void accept(String pipeline, PlannedScript stored, PlannedScript fresh) {
+        AcceptedPlan.write(stateFolder(pipeline, id(stored)), id(fresh));
+    }
+
+    /** As {@link #withStoredPlan} with an outdated plan too, where no new version can be built beside it. */
     public PlannedScript withAnyStoredPlan(String pipeline, PlannedScript script) {
         return withStoredPlan(pipeline, script, stored -> true);
     }
@@ -217,7 +243,7 @@ public final class PipelineStates {
                 .filter(kept -> kept.isFor(script) && isUsable.test(kept.script()))
                 .map(kept -> kept.in(script))
                 .findFirst()
-                .orElseGet(() -> edits.apply(pipeline, script));
+                .orElse(script);
     }
 
     private Optional<StoredPlan> kept(String pipeline, String id) {

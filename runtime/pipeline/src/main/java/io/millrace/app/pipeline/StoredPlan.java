@@ -11,7 +11,6 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.planner.analysis.RepeatedEvents;
 import io.millrace.planner.result.FunctionCode;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -104,7 +103,7 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
                 script.functions(),
                 other.files(),
                 other.sql(),
-                RepeatedEvents.warningsWith(other, script),
+                other.warnings(),
                 FunctionCode.with(codeWith(other.code()), zones()),
                 script.revision());
     }

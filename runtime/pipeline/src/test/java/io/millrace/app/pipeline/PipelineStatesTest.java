@@ -13,7 +13,6 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlFile;
-import io.millrace.planner.text.SqlPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,36 +36,30 @@ class PipelineStatesTest {
     private Path folder;
 
     @Test
-    void goesOnWithThePlanOfThenWhenAnotherReleasePlansTheSameSqlOtherwise() {
+    void anOlderPlanThatComputesTheSameStays() {
         PlannedScript then = script("plan of then at localhost:9092", SQL);
         open("localhost:9092", then);
         PlannedScript now = script("plan of now at localhost:9093", SQL);
         PipelineStates states = new PipelineStates(folder, "localhost:9093");
+        states.comparePlansWith((stored, fresh) -> true);
 
         assertThat(states.hasOther("votes", now)).isFalse();
         assertThat(states.withStoredPlan("votes", now).planJson()).isEqualTo("plan of then at localhost:9093");
     }
 
     @Test
-    void aChangelogThatWasNotNormalizedKeepsItsStateAndHasAWarning() {
-        open("localhost:9092", script("plan", SQL));
-        PlannedScript now = new PlannedScript(
-                "plan",
-                Map.of("millrace.changelog.normalize", "true"),
-                List.of(COPIES),
-                List.of(new PlannedScript.Insert(new SqlPosition("votes.sql", 0, 1, 1, 6), "c.d.copies")),
-                List.of(),
-                Map.of(),
-                List.of(),
-                SQL);
+    void anOlderPlanThatDiffersIsReplacedUnlessItIsAccepted() {
+        PlannedScript then = script("plan of then", SQL);
+        open("localhost:9092", then);
+        PlannedScript now = script("plan of now", SQL);
         PipelineStates states = new PipelineStates(folder, "localhost:9092");
-        PlannedScript running = states.choose("votes", now).wanted();
+        assertThat(states.choose("votes", now)).isEqualTo(new PipelineStates.Versions(then, now, false));
 
-        assertThat(states.hasOther("votes", now)).isFalse();
-        assertThat(running.configuration()).isEmpty();
-        assertThat(running.warnings())
-                .singleElement()
-                .matches(warning -> warning.hint().contains("SET 'millrace.changelog.normalize' = 'true'"));
+        states.accept("votes", then, now);
+        open("localhost:9092", then);
+
+        assertThat(new PipelineStates(folder, "localhost:9092").choose("votes", now))
+                .isEqualTo(new PipelineStates.Versions(null, then, false));
     }
 
     @Test
@@ -286,7 +279,7 @@ class PipelineStatesTest {
 
         assertThat(states.choose("votes", script).wanted()).isEqualTo(script);
         open("localhost:9092", script);
-        assertThat(states.withStoredPlan("votes", replanned)).isEqualTo(script);
+        assertThat(states.withAnyStoredPlan("votes", replanned)).isEqualTo(script);
     }
 
     @Test

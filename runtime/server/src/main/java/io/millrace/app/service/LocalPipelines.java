@@ -57,7 +57,7 @@ public final class LocalPipelines {
         this.runtime = runtime;
         this.statesFolder = statesFolder;
         this.states = new PipelineStates(statesFolder, addresses, true);
-        states.graftWith(runtime.grafts());
+        states.comparePlansWith(runtime::computeTheSame);
         Project project = new Project(folder, variables, addresses.log(), false, EngineChoice.AUTO, 1, states);
         RetainedLayers layout = new RetainedLayers(project, runtime, RemotePipelines.NOTHING);
         this.catalog = ProjectCatalog.read(

@@ -1,7 +1,6 @@
 package io.millrace.app.service;
 
 import io.millrace.app.pipeline.PipelineRuntime;
-import io.millrace.app.pipeline.PlanFaults;
 import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.data.MillraceException;
@@ -183,10 +182,12 @@ public final class MovingPipelines {
                         .anyMatch(editable -> editable.create().definedName().equals(Optional.of(table.name())));
     }
 
-    /** Whether this release would correct the plan of a version, which takes an edit. */
+    /** Whether this release would replace the plan of a version, which takes an edit. */
     public boolean hasKnownFault(String pipeline, PlannedScript version) {
-        PlannedScript fresh = PlanFaults.isOfEarlierPlanner(version) ? plans.plan(pipeline) : null;
-        return fresh != null && !PlanFaults.correctedBy(version, fresh).isEmpty();
+        PlannedScript fresh = version.revision().isOlder() ? plans.plan(pipeline) : null;
+        return fresh != null
+                && fresh.sql().equals(version.sql())
+                && project.states().isOutdated(pipeline, version, fresh);
     }
 
     /** The pipelines that read tables of some pipelines, and write tables that these read. */

@@ -12,6 +12,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.kafka.ProcessLead;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.ChangeControl;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
@@ -428,9 +429,18 @@ public final class Service implements PipelineControl, AutoCloseable {
             case RESTART -> supervisor.restart();
             case RESET -> changing(supervisor, Supervisor::reset);
             case ROLLBACK -> changing(supervisor, Supervisor::rollBack);
-            case KEEP_STATE -> changing(supervisor, its -> its.apply(OnChange.KEEP_STATE));
+            case KEEP_STATE -> changing(supervisor, its -> keepState(name, its));
             case REBUILD -> changing(supervisor, its -> its.apply(OnChange.REBUILD));
         });
+    }
+
+    private CompletableFuture<Void> keepState(String name, Supervisor supervisor) {
+        ProjectPipelineFactory factory = requireStarted().factory();
+        PlannedScript outdated = factory.planToAccept(name, supervisor.script());
+        return outdated == null
+                ? supervisor.apply(OnChange.KEEP_STATE)
+                : supervisor.redecide(
+                        () -> factory.outdated().accept(name, outdated), name + " keeps its stored plan.");
     }
 
     @Override

@@ -69,13 +69,15 @@ public final class HeldVersions {
             String before = InputDeclarations.sqlWithThoseOf(held, held);
             String after = InputDeclarations.sqlWithThoseOf(held, ofFile);
             // The stored SQL is used only if it still gives the stored plan.
-            return after.equals(before) || !states.computeTheSame(plan(held, before), held) ? held : plan(held, after);
+            return after.equals(before) || !isPlanOf(held, runtime.replan(held, before))
+                    ? held
+                    : runtime.replan(held, after);
         } catch (MillraceException e) {
             return held; // it needs a column that is gone, which its run reports
         }
     }
 
-    private PlannedScript plan(PlannedScript held, String sql) {
-        return runtime.grafts().after(held, runtime.replan(held, sql));
+    private boolean isPlanOf(PlannedScript held, PlannedScript fresh) {
+        return states.computeTheSame(held, fresh) || runtime.computeTheSame(held, fresh);
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.server.change;
 
 import io.millrace.app.pipeline.PipelineStates;
-import io.millrace.app.pipeline.PlanFaults;
 import io.millrace.app.pipeline.Repeatability;
 import io.millrace.engine.change.StateMapping;
 import io.millrace.planner.result.PlannedTable;
@@ -108,8 +107,10 @@ public final class StoredEditFacts implements EditFacts {
     }
 
     @Override
-    public boolean correctsFault() {
-        return !PlanFaults.correctedBy(change.old(), change.wanted()).isEmpty();
+    public boolean replacesOutdatedPlan() {
+        return change.old().sql().equals(change.wanted().sql())
+                && change.old().revision().isOlder()
+                && changedFunctions().isEmpty();
     }
 
     @Override

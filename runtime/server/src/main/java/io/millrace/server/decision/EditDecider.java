@@ -61,7 +61,7 @@ public record EditDecider(String name, EditFacts edit, Consent consent) {
         OnChange choice = consent.choice();
         if (isExact && harms.isEmpty()) {
             return go(Way.KEEP_STATE);
-        } else if (edit.correctsFault()) {
+        } else if (edit.replacesOutdatedPlan()) {
             return ofCorrection(harms.and(
                     edit.hasState() ? edit.withExternalCalls() : List.of(),
                     "the earlier rows of %s would get new answers from lookups, models or asynchronous functions"));
@@ -86,16 +86,15 @@ public record EditDecider(String name, EditFacts edit, Consent consent) {
         if (harms.isEmpty() || consent.command() == OnChange.REBUILD) {
             return go(Way.REBUILD);
         }
-        EditFacts.KeptState kept = edit.keptState(false);
-        return kept.obstacle() == null && consent.command() == OnChange.KEEP_STATE
+        boolean fits = edit.keptState(false).fits();
+        String apply = "millrace apply " + name;
+        return fits && consent.command() == OnChange.KEEP_STATE
                 ? go(Way.KEEP_STATE)
                 : new Wait(
-                        "The corrected plan of " + name + " waits for a decision. If it were rebuilt, "
-                                + harms.describe(),
-                        "Copy the rows that you need, and then run:\nmillrace apply " + name
-                                + " --rebuild   computes what has changed from the input that is left\nmillrace apply "
-                                + name + " --keep-state   "
-                                + describe(kept, "is right only if the fault has not met your data; it ", ""),
+                        "The new plan of " + name + " waits for a decision. If it were rebuilt, " + harms.describe(),
+                        "Choose:\n" + apply + " --keep-state   accepts its rows as right, and continues with the "
+                                + (fits ? "new" : "stored") + " plan\n"
+                                + apply + " --rebuild      computes what has changed from the input that is left",
                         harms);
     }
 

@@ -18,7 +18,12 @@ public interface EditFacts {
      * @param obstacle why that is not possible; null if it is
      * @param startingEmpty the operators that get no state
      */
-    record KeptState(@Nullable String obstacle, boolean dropsState, List<String> startingEmpty) {}
+    record KeptState(@Nullable String obstacle, boolean dropsState, List<String> startingEmpty) {
+        /** Whether the new version takes all of the state, and needs no other. */
+        public boolean fits() {
+            return obstacle == null && !dropsState && startingEmpty.isEmpty();
+        }
+    }
 
     /** Whether {@code RESUME}, or one of the ways for renames, is possible without harm. */
     boolean allows(StartDecision.Way way);
@@ -34,8 +39,8 @@ public interface EditFacts {
 
     Cost cost();
 
-    /** Whether the SQL is the same, and an earlier release has planned it wrongly. */
-    boolean correctsFault();
+    /** Whether the SQL and its functions are the same, and an older planner has made the old version. */
+    boolean replacesOutdatedPlan();
 
     /** The tables that hold answers from outside, which may be different when they are asked for again. */
     List<String> withExternalCalls();

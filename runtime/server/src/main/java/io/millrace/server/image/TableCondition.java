@@ -176,7 +176,7 @@ public sealed interface TableCondition {
         @Override
         public String warning(String table) {
             return "Table " + table + " may have wrong rows: pipeline " + pipeline
-                    + " runs a faulty plan of an earlier release.";
+                    + " runs an outdated plan of an earlier release.";
         }
     }
 

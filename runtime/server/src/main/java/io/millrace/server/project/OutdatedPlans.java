@@ -1,23 +1,22 @@
 package io.millrace.server.project;
 
 import io.millrace.app.pipeline.InputDeclarations;
-import io.millrace.app.pipeline.PlanFaults;
+import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.PlanCorrections;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlError;
 import io.millrace.serve.pipeline.PipelineStatus;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Knows the pipelines whose tables come from a plan that this release corrects or refuses. Thread-safe. */
+/** Knows the pipelines whose tables come from an {@linkplain PipelineStates#isOutdated outdated} plan, or from SQL that this release refuses. Thread-safe. */
 public final class OutdatedPlans {
     private final ProjectPlans plans;
+    private final PipelineStates states;
     private final Notices notices;
 
     /** By pipeline: what this release has made of its file. */
@@ -25,7 +24,8 @@ public final class OutdatedPlans {
 
     private final Map<String, PipelineStatus.Problem> faults = new ConcurrentHashMap<>();
 
-    public OutdatedPlans(ProjectPlans plans, Notices notices) {
+    public OutdatedPlans(ProjectPlans plans, PipelineStates states, Notices notices) {
+        this.states = states;
         this.plans = plans;
         this.notices = notices;
     }
@@ -42,12 +42,9 @@ public final class OutdatedPlans {
 
     /** Readers see the tables of this version from now on. */
     public void shown(String pipeline, PlannedScript version) {
-        PipelineStatus.Problem fault = PlanFaults.isOfEarlierPlanner(version) ? findFault(pipeline, version) : null;
+        PipelineStatus.Problem fault = version.revision().isOlder() ? findFault(pipeline, version) : null;
         if (fault == null) {
             faults.remove(pipeline);
-            ofSameSql(pipeline, version)
-                    .flatMap(fresh -> PlanFaults.notice(pipeline, version, fresh))
-                    .ifPresent(notice -> notices.say(pipeline, notice));
         } else if (faults.put(pipeline, fault) == null) {
             notices.say(pipeline, "warning: " + fault.message() + ".\nhint: " + fault.hint());
         }
@@ -57,21 +54,32 @@ public final class OutdatedPlans {
         SqlError refusal = plans.refusalOf(version);
         if (refusal != null) {
             return new PipelineStatus.Problem(
-                    PlanFaults.describe(pipeline, List.of("this release refuses its SQL. " + refusal.getMessage())),
+                    describe(pipeline, "this release refuses its SQL. " + refusal.getMessage()),
                     Objects.requireNonNullElse(refusal.hint(), "Change the query."),
                     System.currentTimeMillis(),
                     null);
         }
-        List<String> corrected = freshPlan(pipeline, version)
-                .map(fresh -> PlanCorrections.between(version, fresh))
-                .orElse(List.of());
-        return corrected.isEmpty()
-                ? null
-                : new PipelineStatus.Problem(
-                        PlanFaults.describe(pipeline, corrected),
-                        "It is rebuilt with the corrected plan, unless that needs a decision or it was rolled back; see 'millrace plan'.",
+        return freshPlan(pipeline, version)
+                .filter(fresh -> states.isOutdated(pipeline, version, fresh))
+                .map(fresh -> new PipelineStatus.Problem(
+                        describe(pipeline, "this release plans its SQL differently"),
+                        "It is rebuilt, unless that needs a decision or it was rolled back; see 'millrace plan'. 'millrace apply "
+                                + pipeline + " --keep-state' accepts its rows as right.",
                         System.currentTimeMillis(),
-                        null);
+                        null))
+                .orElse(null);
+    }
+
+    private static String describe(String pipeline, String cause) {
+        return pipeline + " runs a plan of an earlier release that can give wrong rows: " + cause;
+    }
+
+    /** Keeps an outdated plan, and serves its rows as right. */
+    public void accept(String pipeline, PlannedScript version) {
+        freshPlan(pipeline, version).ifPresent(fresh -> {
+            states.accept(pipeline, version, fresh);
+            faults.remove(pipeline);
+        });
     }
 
     /** This release's plan for the SQL of a version; empty if there is none. */

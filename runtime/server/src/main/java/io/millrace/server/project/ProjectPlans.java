@@ -2,7 +2,6 @@ package io.millrace.server.project;
 
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
-import io.millrace.app.pipeline.PlanFaults;
 import io.millrace.app.pipeline.StoredVersions;
 import io.millrace.app.rules.ProjectIndexes;
 import io.millrace.app.rules.ProjectPolicies;
@@ -59,7 +58,7 @@ public final class ProjectPlans implements ProjectPlanner.Placement {
         this.project = project;
         this.planner = plannerOf(new ProjectCatalog(List.of(), Map.of(), ProjectCatalog.Options.DEFAULT));
         if (project.engine() != EngineChoice.FLINK) {
-            project.states().graftWith(runtime.grafts());
+            project.states().comparePlansWith(runtime::computeTheSame);
         }
     }
 
@@ -130,7 +129,7 @@ public final class ProjectPlans implements ProjectPlanner.Placement {
                 PlannedScript stored = version.script();
                 if (version.isCurrent()
                         && stored.isMadeFrom(script)
-                        && PlanFaults.isOfEarlierPlanner(stored)
+                        && stored.revision().isOlder()
                         && stored.sql().equals(Planner.sqlOf(script, runtime.plannerOptions()))
                         && project.states().hasResumableState(version.pipeline(), stored, runtime.traits())) {
                     refusals.put(stored.sql(), e);

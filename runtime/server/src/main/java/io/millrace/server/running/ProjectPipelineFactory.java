@@ -38,6 +38,7 @@ import io.millrace.server.change.StoredFacts;
 import io.millrace.server.change.VersionChange;
 import io.millrace.server.change.VersionChanges;
 import io.millrace.server.decision.EditDecider;
+import io.millrace.server.decision.EditFacts;
 import io.millrace.server.decision.StartDecision;
 import io.millrace.server.decision.VersionLifecycle;
 import io.millrace.server.project.Notices;
@@ -108,7 +109,7 @@ public final class ProjectPipelineFactory implements PipelineFactory {
         this.policies = new PolicyEnforcer(project, served, notices);
         plans.enforcePoliciesWith(policies::declare);
         plans.declareIndexesWith(served::setCreatedIndexes);
-        this.outdated = new OutdatedPlans(plans, notices);
+        this.outdated = new OutdatedPlans(plans, project.states(), notices);
         StoredVersions stored = new StoredVersions(project.states());
         this.graph = new ProjectGraph(runtime.traits(), () -> Predecessors.currentVersions(stored, plans));
         this.context = VersionChange.Context.of(runtime, project, graph, plans);
@@ -211,6 +212,28 @@ public final class ProjectPipelineFactory implements PipelineFactory {
 
     public OutdatedPlans outdated() {
         return outdated;
+    }
+
+    /**
+     * The version whose outdated plan {@code millrace apply --keep-state} accepts; null if that command is about a new version. That is so for
+     * the user's own edit, and for a new plan that the whole state fits.
+     */
+    public @Nullable PlannedScript planToAccept(String name, @Nullable PlannedScript ofFile) {
+        PipelineStates states = project.states();
+        PlannedScript old = fault(name) == null
+                ? null
+                : states.folderOf(name)
+                        .map(folder -> states.scriptOf(name, folder))
+                        .orElse(null);
+        if (old == null || ofFile == null || outdated.freshPlan(name, old).isEmpty()) {
+            return null;
+        }
+        EditFacts edit = changes.compare(name, old, ofFile, Set.of());
+        return states.isUndone(name, ofFile)
+                        || (edit.replacesOutdatedPlan()
+                                && !edit.keptState(false).fits())
+                ? old
+                : null;
     }
 
     @Override

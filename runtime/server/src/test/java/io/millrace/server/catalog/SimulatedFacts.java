@@ -130,7 +130,7 @@ record SimulatedFacts(
     }
 
     @Override
-    public boolean correctsFault() {
+    public boolean replacesOutdatedPlan() {
         return false;
     }
 

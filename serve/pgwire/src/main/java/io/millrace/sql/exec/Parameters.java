@@ -51,7 +51,7 @@ public record Parameters(List<Type> types, List<@Nullable Object> values) {
             default -> null;
         };
         if (value == null) {
-            Value constant = new Casts(zone, known, correction -> {}).to(argument.literal(), type);
+            Value constant = new Casts(zone, known).to(argument.literal(), type);
             TermCompiler terms = new TermCompiler();
             type = constant.type();
             value = constant.isConstant()

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /**
  * The only class that uses ICU, so that a job without collations runs without that library. Thread-safe.
  *
- * <p>State and indexes store these sort keys, and another version of ICU computes other ones. So an upgrade needs a {@code PlanCorrection} for the plans
- * that have a {@link CollatedType}, and other names for their indexes. {@code CollationTest} fails if the keys change.
+ * <p>State and indexes store these sort keys, and another version of ICU computes other ones. So an upgrade needs a new {@code PlannerRevision}, another
+ * code in the plans that have a {@link CollatedType}, and other names for their indexes. {@code CollationTest} fails if the keys change.
  */
 final class IcuCollators {
     private final ULocale locale;

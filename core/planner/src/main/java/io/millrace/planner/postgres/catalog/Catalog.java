@@ -7,7 +7,6 @@ import io.millrace.optimizer.build.NamedQueries;
 import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.planner.postgres.syntax.Statement;
@@ -115,9 +114,6 @@ public interface Catalog {
     default List<String> modelNames() {
         return List.of();
     }
-
-    /** Called if a statement has other rows than an earlier release gave it. */
-    default void noteCorrection(PlanCorrection correction) {}
 
     /** Whether the read is the condition of a row policy, which can ask for its reader's claims. */
     default boolean isPolicy() {

@@ -2,7 +2,6 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.postgres.ConversionKernels;
 import io.millrace.planner.postgres.syntax.TypeName;
@@ -13,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
@@ -32,23 +30,21 @@ public final class Casts {
     private final boolean isZoneFixed;
 
     private final UserTypes types;
-    private final Consumer<PlanCorrection> corrections;
+
     private final Collations collations;
     private final NumericScales scales;
     private final boolean isRead;
     private final Map<Integer, Type> parameterTypes = new HashMap<>();
 
-    /** @param corrections is told where earlier planners made a plan that can give other rows */
-    public Casts(ZoneId zone, UserTypes types, Consumer<PlanCorrection> corrections) {
-        this(zone, types, corrections, new NumericScales(), true);
+    public Casts(ZoneId zone, UserTypes types) {
+        this(zone, types, new NumericScales(), true);
     }
 
     /** @param isRead whether the statement reads stored values once, and so gives them the texts that its client sees for them */
-    public Casts(
-            ZoneId zone, UserTypes types, Consumer<PlanCorrection> corrections, NumericScales scales, boolean isRead) {
+    public Casts(ZoneId zone, UserTypes types, NumericScales scales, boolean isRead) {
         this.scales = scales;
         this.isRead = isRead;
-        this.corrections = corrections;
+
         this.types = types;
         this.collations = new Collations(this, types.collations());
         this.isZoneFixed = zone.getRules().isFixedOffset();
@@ -70,10 +66,6 @@ public final class Casts {
         return type.kind() == Kind.ARRAY
                 ? zoneFor(type.element())
                 : type.kind() == Kind.TIMESTAMPTZ ? zone : Literals.text("");
-    }
-
-    public void note(PlanCorrection correction) {
-        corrections.accept(correction);
     }
 
     UserTypes types() {
@@ -419,11 +411,7 @@ public final class Casts {
         if (number.type().scalar().equals(Type.MONEY)) {
             requireText(number);
         }
-        Value text = scales.text(number);
-        if (text != null && (scales.varies(number) || number.type().scalar().equals(Type.NUMERIC))) {
-            note(PlanCorrection.NUMERIC_TEXT);
-        }
-        return text;
+        return scales.text(number);
     }
 
     /** Refuses a view that would print a value in another way than PostgreSQL. */
@@ -442,7 +430,6 @@ public final class Casts {
         if (!BuiltInTypes.hasInstants(value.type().scalar()) || "UTC".equals(zone.value())) {
             return value;
         }
-        note(PlanCorrection.VALUE_TEXT);
         return kernel(value.kind() == Kind.ARRAY ? "rangesInZone" : "rangeInZone", value.type(), value, zone);
     }
 
@@ -486,7 +473,6 @@ public final class Casts {
             return to(inZone(value, zone), to);
         } else if (from == Kind.TIMESTAMP && (to == Kind.DATE || to == Kind.TIME)) {
             if (to == Kind.TIME && value.type().precision() > type.precision()) {
-                note(PlanCorrection.TIME_FIELDS);
                 return kernel("exactTime", Type.of(to), value).from(Value.Origin.TIME_OF_DAY, List.of(value));
             }
             return kernel(to == Kind.DATE ? "timestampDate" : "timestampTime", Type.of(to), value);
@@ -651,7 +637,6 @@ public final class Casts {
         } else if (!scalar.hasSpellings() && !scalar.kind().isFloat()) {
             return value;
         }
-        note(PlanCorrection.EQUAL_VALUES);
         if (value.kind().isFloat()) { // -0 plus 0 is 0
             return BuiltIns.strict("+", scalar, value, to(Literals.integer(0), scalar));
         }

@@ -4,7 +4,6 @@ import static io.millrace.optimizer.logical.Scalars.operand;
 import static io.millrace.optimizer.logical.Scalars.operator;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.postgres.collation.CollatedType;
@@ -139,9 +138,7 @@ public final class Collations {
                     "It cannot be determined which collation to use, because the columns have different ones",
                     "Choose one with COLLATE.");
         }
-        if (scalar.isCollated() && !known.isDefaultDefined()) {
-            casts.note(PlanCorrection.COLLATION);
-        }
+
         return !scalar.isCollated()
                 ? known.defaultCollation()
                 : known.find(scalar.stored())

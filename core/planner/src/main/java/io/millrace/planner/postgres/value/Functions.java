@@ -2,7 +2,6 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
-import io.millrace.plan.PlanCorrection;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -432,25 +431,9 @@ public final class Functions {
         }
     }
 
-    /** A constant pattern with no alternatives and at most one quantifier has always had PostgreSQL's match. */
-    public static void noteCorrections(Casts casts, String name, List<Value> arguments) {
-        boolean extracts = name.equals("substring")
-                ? arguments.size() == 2 && !arguments.get(1).kind().isNumber()
-                : name.startsWith("regexp_") && !name.equals("regexp_like") && arguments.size() > 1;
-        if (extracts
-                && !(arguments.get(1).value() instanceof String pattern
-                        && pattern.matches("[^|*+?{]*[*+?{]?[^|*+?{]*"))) {
-            casts.note(PlanCorrection.LONGEST_MATCH);
-        } else if (name.equals("xpath")
-                && !arguments.isEmpty()
-                && !String.valueOf(arguments.get(0).value()).matches(".*(\\)|@[^/\\]]*)")) {
-            casts.note(PlanCorrection.VALUE_TEXT);
-        }
-    }
-
     public static Value call(Casts casts, String name, List<Value> arguments) {
         requireCaseSensitive(name, arguments);
-        noteCorrections(casts, name, arguments);
+
         if (name.equals("split_part")
                 && arguments.size() == 3
                 && arguments.get(0).kind() == Kind.CITEXT

@@ -3,7 +3,6 @@ package io.millrace.planner.postgres.value;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
-import io.millrace.plan.PlanCorrection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -87,7 +86,6 @@ public final class GenericFunctions {
                 if (!element.hasSpellings() || removed.isNull()) {
                     return kernel("arrayRemove", element.array(), array, removed);
                 }
-                casts.note(PlanCorrection.EQUAL_VALUES);
                 return kernel(
                         "withoutValue",
                         element.array(),

@@ -2,7 +2,6 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
-import io.millrace.plan.PlanCorrection;
 import org.jspecify.annotations.Nullable;
 
 /** The operators of {@code money}, whose results are whole cents. */
@@ -31,7 +30,6 @@ final class Money {
         } else if (!symbol.equals("/") && (!symbol.equals("*") || isRightMoney)) {
             return null;
         }
-        casts.note(PlanCorrection.MONEY);
         if (symbol.equals("/") && isAmount) {
             return kernel("moneyRatio", Type.FLOAT8, left, casts.exactly(right, Type.MONEY));
         } else if (right.kind().isInteger()) {

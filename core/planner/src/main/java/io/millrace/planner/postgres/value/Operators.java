@@ -11,7 +11,6 @@ import static io.millrace.optimizer.logical.Scalars.or;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.optimizer.logical.Scalars;
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.postgres.Kernel;
@@ -199,7 +198,6 @@ public final class Operators {
                                 each -> each.value() instanceof Number number && !Double.isNaN(number.doubleValue()))) {
             return operands;
         }
-        casts.note(PlanCorrection.NAN_COMPARISON);
         return map(operands, each -> kernel(FLOAT_KEY, Type.INT8, each));
     }
 

@@ -2,7 +2,6 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
-import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.postgres.Interval;
 import io.millrace.plan.postgres.TimeUnits;
@@ -123,7 +122,6 @@ public final class TimeOperators {
                 || ClockConditions.readsClock(earlier.expression())) {
             return kernel("age", Type.INTERVAL, to, from);
         }
-        casts.note(PlanCorrection.TIME_FIELDS);
         return kernel(
                 "signedAge",
                 Type.INTERVAL,

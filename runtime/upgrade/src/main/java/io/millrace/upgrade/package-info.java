@@ -1,0 +1,2 @@
+/** The migrations that bring what earlier releases have stored to the current format. No other module imports this one. */
+package io.millrace.upgrade;
