@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * The engine never calls two methods of an instance at a time, but successive epochs may run on different threads (what
  * one epoch wrote, the next one sees). In an epoch an operator first gets all batches that its inputs have for it, the
  * results that the time advance of operators before it produced among them; then time advances, once; then the epoch ends.
- * All three may emit. Inputs are served one after the other, the order of batches within an input is that of its sender,
+ * All three may emit, and the engine may repeat them within an epoch, in rounds of keys or of watermarks.
+ * Inputs are served one after the other, the order of batches within an input is that of its sender,
  * and senders follow each other in a fixed order: a row's fate never depends on which thread was faster.
  *
  * <h2>Batches</h2>

@@ -384,8 +384,8 @@ public final class WatermarkAssignerOperator implements Operator {
                 null);
     }
 
-    /** Long.MIN_VALUE for null. */
-    private static long millis(Column column, int row) {
+    /** A timestamp in milliseconds; Long.MIN_VALUE for null. */
+    public static long millis(Column column, int row) {
         if (column instanceof LongColumn longs) {
             return longs.isNull(row) ? Long.MIN_VALUE : longs.values()[row];
         }

@@ -51,11 +51,33 @@ public final class SteppedDataflow implements AutoCloseable {
         }
     }
 
+    /** Watermarks advance once in an epoch. The plans ask for one after each event only so that Flink's results are reproducible. */
     public SteppedDataflow(String name, Graph graph, int workers) {
+        this(name, graph, workers, false);
+    }
+
+    /** @param isOnEvent whether watermarks advance as the plan says */
+    SteppedDataflow(String name, Graph graph, int workers, boolean isOnEvent) {
         this.name = name;
-        this.graph = graph;
+        this.graph = isOnEvent
+                ? graph
+                : graph.withNodes(
+                        graph.nodes().stream().map(SteppedDataflow::periodic).toList());
         this.workers = workers;
         this.dataflow = newDataflow();
+    }
+
+    private static GraphNode periodic(GraphNode node) {
+        return node instanceof GraphNode.SourceNode source
+                ? new GraphNode.SourceNode(
+                        source.index(),
+                        source.planNodeId(),
+                        source.name(),
+                        source.table(),
+                        source.source(),
+                        source.alignment(),
+                        source.isBounded())
+                : node;
     }
 
     private Dataflow newDataflow() {

@@ -32,9 +32,14 @@ public abstract class StreamRun {
 
     /** @param splits of every scan */
     protected StreamRun(Graph graph, int workers, List<String> splits) {
+        this(graph, workers, splits, false);
+    }
+
+    /** @param isOnEvent whether watermarks advance within epochs, if the plan asks for that */
+    protected StreamRun(Graph graph, int workers, List<String> splits, boolean isOnEvent) {
         this.graph = graph;
         this.splits = List.copyOf(splits);
-        this.dataflow = new SteppedDataflow("judged", graph, workers);
+        this.dataflow = new SteppedDataflow("judged", graph, workers, isOnEvent);
     }
 
     /** A source without readers: the run puts rows in. */

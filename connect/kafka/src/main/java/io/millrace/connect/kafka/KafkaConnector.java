@@ -35,7 +35,6 @@ import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.ScanBoundedMode;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.RowType;
-import org.apache.flink.table.watermark.WatermarkEmitStrategy;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
@@ -177,9 +176,7 @@ public final class KafkaConnector implements KafkaBackedConnector {
                     "'properties.group.id' is missing",
                     "It is required to read from or up to a group's offsets. With 'scan.startup.mode' = 'earliest-offset', it is not.");
         }
-        if (options.get(FactoryUtil.WATERMARK_EMIT_STRATEGY) == WatermarkEmitStrategy.ON_EVENT) {
-            throw options.notNative(FactoryUtil.WATERMARK_EMIT_STRATEGY.key()); // time moves on with epochs
-        }
+        options.get(FactoryUtil.WATERMARK_EMIT_STRATEGY); // the engine applies it; an invalid value fails here
         KeyValueLayout layout = layout(options);
         KafkaSource.Scan scan = new KafkaSource.Scan(
                 topics,

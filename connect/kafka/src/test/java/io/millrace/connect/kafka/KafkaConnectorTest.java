@@ -97,14 +97,6 @@ class KafkaConnectorTest {
     }
 
     @Test
-    void aWatermarkAfterEachEventIsLeftToFlink() {
-        assertThatThrownBy(() -> KafkaConnector.ofEvents()
-                        .createSource(all(with(EVENTS, "scan.watermark.emit.strategy", "on-event"))))
-                .isInstanceOf(NotNativeException.class)
-                .hasMessageContaining("scan.watermark.emit.strategy");
-    }
-
-    @Test
     void aTimeForACallIsTakenHoweverShortItIs() {
         ClientProperties properties = ClientProperties.of(new io.millrace.connect.TableOptions(
                 with(EVENTS, "properties.default.api.timeout.ms", "5000", "properties.delivery.timeout.ms", "4000")));

@@ -71,7 +71,15 @@ public final class GraphCompiler implements AutoCloseable {
     private record Prepared(
             @Nullable Source source,
             List<OperatorTable.NamedFactory> operators,
-            io.millrace.dataflow.@Nullable Sink sink) {
+            io.millrace.dataflow.@Nullable Sink sink,
+            @Nullable EventWatermarks eventWatermarks) {
+        Prepared(
+                @Nullable Source source,
+                List<OperatorTable.NamedFactory> operators,
+                io.millrace.dataflow.@Nullable Sink sink) {
+            this(source, operators, sink, null);
+        }
+
         static final Prepared NOTHING = new Prepared(null, List.of(), null);
     }
 
@@ -246,7 +254,11 @@ public final class GraphCompiler implements AutoCloseable {
             }
             try {
                 PartitionFilter.of(plan, scan, planned, expressions).ifPresent(source::prunePartitions);
-                return new Prepared(source, table.behindScan(scan, planned, source.holdsVersions()), null);
+                return new Prepared(
+                        source,
+                        table.behindScan(scan, planned, source.holdsVersions()),
+                        null,
+                        EventWatermarks.of(plan, scan, expressions));
             } catch (RuntimeException e) {
                 source.close();
                 throw e;
@@ -292,7 +304,14 @@ public final class GraphCompiler implements AutoCloseable {
                 isBounded = connectors.isBounded(Tables.definition(scan.source().table()));
             }
             nodes.add(new GraphNode.SourceNode(
-                    nodes.size(), node.id(), "Source", name, ready.source(), alignment, isBounded));
+                    nodes.size(),
+                    node.id(),
+                    "Source",
+                    name,
+                    ready.source(),
+                    alignment,
+                    isBounded,
+                    ready.eventWatermarks()));
             open.add(List.of(new Port(nodes.size() - 1, new Routing.Forward())));
         } else if (node instanceof Recursion recursion) {
             for (PlanNode input : loops.inputsOfLoop(recursion)) {

@@ -25,6 +25,7 @@ public sealed interface GraphNode {
      *
      * @param alignment keeps its splits together with others; null: they run ahead as they like
      * @param isBounded whether it is known to end by itself
+     * @param eventWatermarks null if its watermark advances once in an epoch
      */
     record SourceNode(
             int index,
@@ -33,10 +34,22 @@ public sealed interface GraphNode {
             String table,
             Source source,
             @Nullable WatermarkAlignment alignment,
-            boolean isBounded)
+            boolean isBounded,
+            @Nullable EventWatermarks eventWatermarks)
             implements GraphNode {
+        public SourceNode(
+                int index,
+                int planNodeId,
+                String name,
+                String table,
+                Source source,
+                @Nullable WatermarkAlignment alignment,
+                boolean isBounded) {
+            this(index, planNodeId, name, table, source, alignment, isBounded, null);
+        }
+
         public SourceNode with(Source other, boolean isOtherBounded) {
-            return new SourceNode(index, planNodeId, name, table, other, alignment, isOtherBounded);
+            return new SourceNode(index, planNodeId, name, table, other, alignment, isOtherBounded, eventWatermarks);
         }
 
         /** One that is not known to end. */

@@ -52,6 +52,11 @@ public final class Dataflow implements AutoCloseable {
     private final MemoryShare memory;
     private final StateMemory stateMemory;
     private final EpochWatch watch;
+    private final WatermarkRounds rounds;
+
+    /** Whether the running epoch has several rounds. Its sinks then stage their rows once, after the last. */
+    private boolean hasRounds;
+
     private RandomKey randomKey = RandomKey.create();
     private final Instances instances;
     private final StateParts parts;
@@ -167,6 +172,7 @@ public final class Dataflow implements AutoCloseable {
                 stateMemory.folder()::disks,
                 stateMemory::reportInFlight,
                 System::nanoTime);
+        this.rounds = new WatermarkRounds(graph);
         this.workers = new Workers(name, workerCount);
         this.instances = new Instances(graph, placement, this::createInstance, stateMemory.batches());
         this.parts = new StateParts(graph, instances.byNode(), instances.exchanges());
@@ -244,6 +250,7 @@ public final class Dataflow implements AutoCloseable {
                     mayWithhold
                             ? () -> new WithheldRows(sink.rows(), stateMemory.batches(), stateMemory::newLastingStore)
                             : null,
+                    () -> hasRounds,
                     leftOut);
         }
         return new OperatorOfSplit(((GraphNode.SourceNode) node).source().tagsSubstreams());
@@ -281,6 +288,8 @@ public final class Dataflow implements AutoCloseable {
         if (mayWithhold) {
             output = decided;
             runWriters();
+        } else if (hasRounds) {
+            writers.forEach(writer -> writer.output(EpochRecord.Output.COMPLETE));
         }
         endEpoch();
         return takeStaged();
@@ -337,9 +346,11 @@ public final class Dataflow implements AutoCloseable {
             throw new IllegalArgumentException("the clock of epoch " + epoch + " goes back");
         }
         setClock(epoch, processingTimeMillis);
-        for (Input input : inputs) {
-            instances.ofSplit(input.source(), input.split()).enqueue(input);
-        }
+        List<List<WatermarkRounds.Part>> divided = placement.equals(Placement.WHOLE)
+                ? rounds.divide(inputs, processingTimeMillis)
+                : List.of(inputs.stream().map(WatermarkRounds.Part::whole).toList());
+        hasRounds = divided.size() > 1;
+        enqueue(divided, 0);
         instances.removeEndedSplits();
         planTasksIfStale();
         if (fill != null && !fill.assign(epoch, all)) {
@@ -352,6 +363,28 @@ public final class Dataflow implements AutoCloseable {
             }
             runLevel(level);
         }
+        for (int round = 1; round < divided.size(); round++) {
+            clock.wakesIdleSplits = false; // the first round has woken them
+            enqueue(divided, round);
+            for (int level = 0; level < levels.size(); level++) {
+                runLevel(level);
+            }
+        }
+    }
+
+    /** A split has rows in each round up to its last. */
+    private void enqueue(List<List<WatermarkRounds.Part>> divided, int round) {
+        for (WatermarkRounds.Part part : divided.get(round)) {
+            splitOf(part).enqueue(part);
+            splitOf(part).expectRows(false);
+        }
+        if (round + 1 < divided.size()) {
+            divided.get(round + 1).forEach(part -> splitOf(part).expectRows(true));
+        }
+    }
+
+    private Instance splitOf(WatermarkRounds.Part part) {
+        return instances.ofSplit(part.input().source(), part.input().split());
     }
 
     void endEpoch() {
@@ -753,6 +786,7 @@ public final class Dataflow implements AutoCloseable {
         memory.close();
         stateMemory.folder().cancelWaiting();
         workers.close();
+        rounds.close();
         RuntimeException failure = null;
         for (SortedMap<InstanceId, Instance> ofNode : instances.byNode()) {
             for (Instance instance : ofNode.values()) {

@@ -67,6 +67,7 @@ final class Instance implements OperatorContext, Output {
     private boolean isIdle;
     private boolean isInputIdle;
     private boolean isActive;
+    private boolean expectsRows;
     private long runs;
 
     /** The last epoch that the restored state has already, and which is run again for others. */
@@ -108,11 +109,11 @@ final class Instance implements OperatorContext, Output {
         EMITS_RESULT
     }
 
-    /** A batch that waits, since its sender lies on a lower level. */
+    /** A batch that waits, since its sender lies on a lower level. Of a split's events, only the rows {@code [from, to)} may be meant. */
     private record Pending(
-            int input, BatchStore.Held batch, @Nullable SourceBatch events) {
+            int input, BatchStore.Held batch, @Nullable SourceBatch events, int from, int to) {
         Pending(int input, BatchStore.Held batch) {
-            this(input, batch, null);
+            this(input, batch, null, 0, batch.rows());
         }
     }
 
@@ -226,8 +227,16 @@ final class Instance implements OperatorContext, Output {
     }
 
     /** The same for the instance of a split, with the events that the rows are of. */
-    void enqueue(Dataflow.Input input) {
-        inbox.add(new Pending(0, new BatchStore.Borrowed(input.rows()), input.events()));
+    void enqueue(WatermarkRounds.Part part) {
+        Dataflow.Input input = part.input();
+        SourceBatch ofRows =
+                input.events() == null ? SourceBatch.of(input.split(), 0, 0, input.rows()) : input.events();
+        inbox.add(new Pending(0, new BatchStore.Borrowed(input.rows()), ofRows, part.from(), part.to()));
+    }
+
+    /** For the instance of a split: whether later rounds of this epoch have rows for it. Its end and its source's watermark follow those. */
+    void expectRows(boolean hasMore) {
+        expectsRows = hasMore;
     }
 
     /** The same for a batch that a sender in another slice has emitted. */
@@ -269,7 +278,7 @@ final class Instance implements OperatorContext, Output {
     long pendingRows() {
         long rows = 0;
         for (Pending pending : inbox) {
-            rows += pending.batch().rows();
+            rows += pending.to() - pending.from();
         }
         for (Incoming sender : incoming) {
             if (sender instanceof Incoming.FromExchange from) {
@@ -374,10 +383,11 @@ final class Instance implements OperatorContext, Output {
         }
         for (Pending pending : inbox) {
             events = pending.events();
+            Batch rows = pending.batch().take();
             if (events == null || events.resent().isEmpty() || events.rowPositions() == null) {
-                process(pending.input(), pending.batch().take(), null);
+                processRows(pending.input(), rows, pending.from(), pending.to());
             } else {
-                processWithResent(events, pending.batch().take(), events.rowPositions());
+                processWithResent(events, rows, events.rowPositions(), pending.from(), pending.to());
             }
         }
         events = null;
@@ -390,31 +400,33 @@ final class Instance implements OperatorContext, Output {
     }
 
     /** The rows before a resent event go first, since its original may be among them. */
-    private void processWithResent(SourceBatch batch, Batch rows, long[] positions) {
-        int start = 0;
+    private void processWithResent(SourceBatch batch, Batch rows, long[] positions, int from, int to) {
+        int start = from;
         for (SourceBatch.Resent event : batch.resent()) {
             int first = start;
-            while (first < positions.length && positions[first] < event.position()) {
+            while (first < to && positions[first] < event.position()) {
                 first++;
             }
             int end = first;
-            while (end < positions.length && positions[end] == event.position()) {
+            while (end < to && positions[end] == event.position()) {
                 end++;
             }
-            processRows(rows, start, first);
+            processRows(0, rows, start, first);
             if (first < end && !ignoresInput() && leftOut.takesResent(event.original())) {
-                processRows(rows, first, end);
+                processRows(0, rows, first, end);
             }
             start = end;
         }
-        processRows(rows, start, positions.length);
+        processRows(0, rows, start, to);
         isActive = true;
     }
 
-    private void processRows(Batch rows, int start, int end) {
-        if (start < end) {
+    private void processRows(int input, Batch rows, int start, int end) {
+        if (end - start == rows.size()) {
+            process(input, rows, null);
+        } else if (start < end) {
             firstRow = start;
-            process(0, rows.gather(IntStream.range(start, end).toArray(), end - start), null);
+            process(input, rows.gather(IntStream.range(start, end).toArray(), end - start), null);
             firstRow = 0;
         }
     }
@@ -641,7 +653,8 @@ final class Instance implements OperatorContext, Output {
 
     private void addWatermark(Incoming sender) {
         if (sender instanceof Incoming.FromInstance from) {
-            combined.add(from.sender().outputWatermarkMillis, from.sender().isIdle);
+            Instance other = from.sender();
+            combined.add(other.expectsRows ? Watermarks.UNKNOWN : other.outputWatermarkMillis, other.isIdle);
         } else {
             Exchange exchange = ((Incoming.FromExchange) sender).exchange();
             combined.add(exchange.watermarkMillis(), exchange.isIdle());

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** A writer of a sink, driven like an operator; stages what it has at the end of an epoch. Where results may be withheld, that waits for {@link #output}. */
 final class OperatorOfSink implements StatelessOperator {
     private final BooleanSupplier keepsRows;
+
+    /** Whether the epoch has several {@link WatermarkRounds}. Staging then waits for {@link #output} too. */
+    private final BooleanSupplier hasRounds;
+
     private final Supplier<@Nullable NetChanges> netChanges;
     /** Null unless each key gets one change, in place of a retraction and an addition. */
     private final @Nullable KeyFolding keyFolding;
@@ -44,7 +48,9 @@ final class OperatorOfSink implements StatelessOperator {
             Supplier<@Nullable NetChanges> netChanges,
             BatchStore store,
             @Nullable Supplier<WithheldRows> withholding,
+            BooleanSupplier hasRounds,
             LeftOutRows leftOut) {
+        this.hasRounds = hasRounds;
         this.withholding = withholding;
         this.keyFolding = KeyFolding.of(rows);
         this.leftOut = leftOut;
@@ -89,7 +95,7 @@ final class OperatorOfSink implements StatelessOperator {
 
     @Override
     public void endEpoch(Output output) {
-        if (withholding == null) {
+        if (withholding == null && !hasRounds.getAsBoolean()) {
             fold(this::write);
             staged = writer.stage();
         }

@@ -29,12 +29,14 @@ final class EngineRun extends StreamRun {
         RESTORED,
         /** All rows in one epoch. */
         AT_ONCE,
+        /** The same with a watermark after each event. */
+        ON_EVENT,
         /** Epochs of random size on two workers, restored now and then, beside a split that stays idle; all state is evicted after each. */
         RANDOM;
 
         /** Whether watermarks move as in Flink, which judges each row by those before it. */
         boolean judgesEachRow() {
-            return this == ROW_BY_ROW || this == RESTORED;
+            return this == ROW_BY_ROW || this == RESTORED || this == ON_EVENT;
         }
     }
 
@@ -48,7 +50,11 @@ final class EngineRun extends StreamRun {
     private final Random random = new Random(7);
 
     EngineRun(OracleProgram program, Graph graph, Tables tables, Mode mode) {
-        super(graph, mode == Mode.RANDOM ? 2 : 1, mode == Mode.RANDOM ? List.of(SPLIT, IDLE_SPLIT) : List.of(SPLIT));
+        super(
+                graph,
+                mode == Mode.RANDOM ? 2 : 1,
+                mode == Mode.RANDOM ? List.of(SPLIT, IDLE_SPLIT) : List.of(SPLIT),
+                mode == Mode.ON_EVENT);
         this.program = program;
         this.graph = graph;
         this.tables = tables;
@@ -72,7 +78,7 @@ final class EngineRun extends StreamRun {
     protected int epochRows(int left) {
         return switch (mode) {
             case ROW_BY_ROW, RESTORED -> 1;
-            case AT_ONCE -> left;
+            case AT_ONCE, ON_EVENT -> left;
             case RANDOM -> 1 + random.nextInt(9);
         };
     }

@@ -121,6 +121,9 @@ final class Oracle implements AutoCloseable {
                 modes.add(mode);
             }
         }
+        if (dropsRows && program.tables().size() > 1) {
+            modes.remove(EngineRun.Mode.ON_EVENT); // an epoch does not keep the order between tables
+        }
         return modes;
     }
 

@@ -301,7 +301,14 @@ public final class Recomputation {
     private static GraphNode moved(GraphNode node, int index, Map<Integer, Integer> indexes) {
         if (node instanceof GraphNode.SourceNode source) {
             return new GraphNode.SourceNode(
-                    index, node.planNodeId(), node.name(), source.table(), source.source(), null, source.isBounded());
+                    index,
+                    node.planNodeId(),
+                    node.name(),
+                    source.table(),
+                    source.source(),
+                    null,
+                    source.isBounded(),
+                    source.eventWatermarks());
         }
         GraphNode.OperatorNode operator = (GraphNode.OperatorNode) node;
         return new GraphNode.OperatorNode(

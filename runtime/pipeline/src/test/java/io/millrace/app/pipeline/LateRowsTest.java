@@ -4,6 +4,7 @@ import static io.millrace.testkit.TestRow.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.StagedOutput;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphCompiler;
 import io.millrace.engine.run.Dataflow;
@@ -26,6 +27,8 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Late rows and events from the future, from the SQL to counters and dead letters. */
 @Tag("slow")
@@ -76,6 +79,58 @@ class LateRowsTest {
 
         assertThat(late).isZero();
         assertThat(letters).isEmpty();
+    }
+
+    /** The computed column keeps the engine from looking ahead at the event times. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"WATERMARK FOR ts AS ts", "at_time AS ts + INTERVAL '1' SECOND, WATERMARK FOR at_time AS at_time"
+            })
+    void aWatermarkAfterEachEventMakesTheSameRowsLateInEpochsOfAnySize(String watermark) {
+        List<TestRow> rows = List.of(
+                row("a", 1L),
+                row("a", HOUR),
+                row("late", 2L),
+                row("a", HOUR),
+                row("a", HOUR + 30_000),
+                row("a", 2 * HOUR - 60_000),
+                row("later", HOUR + 5),
+                row("a", 2 * HOUR - 60_000));
+        for (int size = 1; size <= rows.size(); size++) {
+            Graph graph = graph("""
+                    CREATE TABLE events (device STRING, ts TIMESTAMP(3), %s)
+                    WITH ('connector' = 'filesystem', 'path' = 'events', 'format' = 'csv', 'scan.watermark.emit.strategy' = 'on-event');
+                    CREATE TABLE counts (device STRING, n BIGINT) WITH ('connector' = 'blackhole');
+                    INSERT INTO counts %s;""".formatted(
+                            watermark, PER_MINUTE.replace("(ts)", "(" + watermark.replaceFirst(".* ", "") + ")")));
+            letters.clear();
+            long counts = 0;
+            try (Dataflow dataflow = new Dataflow("late", graph, 1)) {
+                dataflow.openSplit(0, "split");
+                for (int from = 0; from < rows.size(); from += size) {
+                    int to = Math.min(rows.size(), from + size);
+                    if (to == rows.size()) {
+                        dataflow.finishSplit(0, "split");
+                        dataflow.finishSource(0);
+                    }
+                    List<Dataflow.Input> inputs =
+                            List.of(new Dataflow.Input(0, "split", TestRows.batch(EVENTS, rows.subList(from, to))));
+                    for (Dataflow.Staged staged : dataflow.runEpoch(from + 1, 2 * HOUR, inputs)) {
+                        counts += staged.outputs().stream()
+                                .mapToLong(StagedOutput::rows)
+                                .sum();
+                    }
+                    letters.addAll(dataflow.takeDeadLetters(inputs));
+                }
+            }
+
+            assertThat(counts).as("windows in epochs of %d", size).isEqualTo(3);
+            assertThat(letters)
+                    .as("epochs of %d", size)
+                    .extracting(letter ->
+                            new String(letter.bytes(), StandardCharsets.UTF_8).replaceFirst(".*\"(later?)\".*", "$1"))
+                    .containsExactly("late", "later");
+        }
     }
 
     /** Runs two epochs at two o'clock. */
