@@ -59,7 +59,6 @@
     <module>serve/registry</module>
     <module>serve/connect-worker</module>
 
-    <module>runtime/flink</module>
     <module>runtime/pipeline</module>
     <module>runtime/upgrade</module>
     <module>runtime/server</module>
@@ -360,11 +359,6 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-flink</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.millrace</groupId>
         <artifactId>millrace-pipeline</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -469,6 +463,25 @@
         <groupId>org.apache.flink</groupId>
         <artifactId>flink-runtime</artifactId>
         <version>${flink.version}</version>
+      </dependency>
+      <!-- Only a cluster needs these, and the product starts none. Tests and benchmarks do. -->
+      <dependency>
+        <groupId>org.apache.flink</groupId>
+        <artifactId>flink-rpc-akka-loader</artifactId>
+        <version>${flink.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.flink</groupId>
+        <artifactId>flink-shaded-netty</artifactId>
+        <version>4.2.6.Final-21.0</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.flink</groupId>
+        <artifactId>flink-shaded-zookeeper-3</artifactId>
+        <version>3.7.2-21.0</version>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>org.apache.flink</groupId>

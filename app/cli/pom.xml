@@ -151,10 +151,6 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-flink</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId>
       <artifactId>millrace-planner</artifactId>
     </dependency>
     <dependency>

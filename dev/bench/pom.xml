@@ -69,17 +69,17 @@
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-rpc-akka-loader</artifactId>
-      <version>${flink.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-shaded-netty</artifactId>
-      <version>4.2.6.Final-21.0</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-shaded-zookeeper-3</artifactId>
-      <version>3.7.2-21.0</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>

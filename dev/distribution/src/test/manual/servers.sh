@@ -45,6 +45,7 @@ taskmanager.memory: {framework.heap.size: 128m, task.heap.size: 256m, framework.
 YAML
   # What Flink's own distribution has, and nothing of Millrace.
   jars=$(ls "$checkout"/app/target/lib/*.jar "$MAVEN_REPOSITORY"/org/apache/flink/flink-runtime-web/*/*.jar \
+    "$MAVEN_REPOSITORY"/org/apache/flink/flink-rpc-akka-loader/*/*.jar "$MAVEN_REPOSITORY"/org/apache/flink/flink-shaded-[nz]*/*/*.jar \
     | grep -E '/(flink|kryo|minlog|objenesis|slf4j-api|commons|snakeyaml-engine|snappy-java|lz4-java|javassist|async-profiler)-[^/]*$' \
     | grep -vE '/flink-(sql-|connector-jdbc|protobuf)' | paste -sd : -)
   for main in entrypoint.StandaloneSessionClusterEntrypoint taskexecutor.TaskManagerRunner; do

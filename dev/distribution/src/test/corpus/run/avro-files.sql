@@ -1,5 +1,3 @@
--- The native engine leaves Avro files to Flink, whose classes for them are unpacked from its jar.
--- only on: flink
 -- expect: Inari is 92 deep
 CREATE TABLE lakes (lake STRING, depth INT) WITH ('connector' = 'filesystem', 'path' = '${OUTPUT}/avro', 'format' = 'avro');
 INSERT INTO lakes VALUES ('Inari', 92);

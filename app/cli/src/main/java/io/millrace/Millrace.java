@@ -1,6 +1,5 @@
 package io.millrace;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.SchemaRegistry;
@@ -65,7 +64,7 @@ public final class Millrace implements AutoCloseable {
                 runtime,
                 this::openFor,
                 ProjectScripts.none(),
-                new StatementRunner.Options(EngineChoice.AUTO, 1, ResultFormat.TABLE, variables, false),
+                new StatementRunner.Options(1, ResultFormat.TABLE, variables, false),
                 System.out,
                 terminal);
     }

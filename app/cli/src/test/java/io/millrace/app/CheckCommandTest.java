@@ -29,7 +29,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void whatNeitherEngineCanRunIsAnErrorAtItsClause() throws IOException {
+    void anUnsupportedPlanIsAnErrorAtItsClauseWithAWayAround() throws IOException {
         CommandRun run = project.with("a.sql", """
                 CREATE TABLE e (id INT, parent INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH (KAFKA);
                 CREATE VIEW tree AS WITH RECURSIVE r (id) AS (SELECT 0 UNION SELECT e.id FROM e JOIN r ON e.parent = r.id) SELECT * FROM r;
@@ -44,12 +44,11 @@ class CheckCommandTest {
                 .as(run.out())
                 .satisfiesExactly(
                         line -> assertThat(line)
-                                .startsWith("a.sql:5:1: error: Neither engine")
-                                .contains("PERMUTE", "Flink refuses MATCH_RECOGNIZE"),
+                                .startsWith("a.sql:5:1: error: Millrace does not support")
+                                .contains("PERMUTE", "as alternatives"),
                         line -> assertThat(line)
-                                .startsWith("a.sql:7:6: error: Neither engine")
-                                .contains("an aggregate without GROUP BY", "Flink has no WITH RECURSIVE"));
-        assertThat(run.out()).doesNotContain("runs on Flink");
+                                .startsWith("a.sql:7:6: error: Millrace does not support")
+                                .contains("an aggregate without GROUP BY", "in the outer query"));
     }
 
     @Test
@@ -115,39 +114,10 @@ class CheckCommandTest {
                         CREATE TABLE copies (x INT) WITH ('connector' = 'jdbc', 'url' = 'jdbc:postgresql://localhost/d', 'table-name' = 'c');
                         INSERT INTO copies SELECT x FROM t;""");
 
-        CommandRun run = project.run("check", "--for", "flink", "--engine=flink");
+        CommandRun run = project.run("check", "--for", "flink");
 
-        assertThat(run.out().lines())
-                .satisfiesExactly(
-                        line -> assertThat(line).contains("warning: On Flink, seen can differ", "(difference 22)"),
-                        line -> assertThat(line).contains("error: The watermark", "'seen' is needed by b.sql"),
-                        line -> assertThat(line).contains("c.sql:1:1: error", "temporal filter"),
-                        line -> assertThat(line).contains("d.sql:3:1: error: A cluster cannot read users"),
-                        line -> assertThat(line).contains("e.sql:2:1: warning", "(localhost)"),
-                        line -> assertThat(line).contains("e.sql:2:1: warning", "copies can get rows twice"));
-        assertThat(run.exitCode()).isEqualTo(2);
-
-        CommandRun natively = project.run("check", "--for", "flink");
-
-        assertThat(natively.out().lines()).singleElement().asString().contains("e.sql:2:1: warning", "(localhost)");
-        assertThat(natively.exitCode()).isZero();
-    }
-
-    @Test
-    void whatFlinkRefusesOnlyAtTheStartIsNamedBefore() throws IOException {
-        CommandRun run = project.with(
-                        "a.sql", "CREATE MATERIALIZED VIEW a AS SELECT x FROM t QUALIFY RANK() OVER (ORDER BY x) <= 3;")
-                .with(
-                        "b.sql",
-                        "CREATE MATERIALIZED VIEW b AS SELECT x FROM t QUALIFY ROW_NUMBER() OVER (ORDER BY x) <= 3;")
-                .run("check", "--for", "flink", "--engine=flink");
-
-        assertThat(run.out().lines().filter(line -> line.contains(": error: ")))
-                .as(run.out())
-                .singleElement()
-                .asString()
-                .startsWith("a.sql:1:1")
-                .contains("Flink refuses a top-N", "RANK");
+        assertThat(run.out().lines()).singleElement().asString().contains("e.sql:2:1: warning", "(localhost)");
+        assertThat(run.exitCode()).isZero();
     }
 
     @Test

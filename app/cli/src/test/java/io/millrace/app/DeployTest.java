@@ -1,14 +1,12 @@
 package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.app.demo.RetailReplay;
 import io.millrace.app.demo.ShopSample;
 import io.millrace.app.demo.TopicContents;
-import io.millrace.app.pipeline.EngineChoice;
+import io.millrace.app.job.JobSpec;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.pipeline.Terminal;
@@ -26,25 +24,13 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -80,9 +66,9 @@ class DeployTest {
         }
     }
 
-    /** The demo, stopped and changed on its way, gives the tables that it gives here in one go. */
+    /** The demo, stopped and deployed again on its way, gives the tables that it gives here in one go. */
     @Test
-    void aPipelineStopsGoesOnAndChangesWithoutLossOrRepeats() throws Exception {
+    void aPipelineStopsAndGoesOnWithoutLossOrRepeats() throws Exception {
         String sql = Files.readString(ShopSample.FOLDER.resolve("retail.sql"));
         String file = CommandRun.file(folder, "retail.sql", sql);
         Files.copy(ShopSample.FOLDER.resolve("countries.csv"), folder.resolve("countries.csv"));
@@ -90,7 +76,7 @@ class DeployTest {
                 EmbeddedBroker other = broker()) {
             String brokers = broker.bootstrapServers();
             replay(broker, 0);
-            assertThat(run("deploy", file, "--engine=flink", "--to", flink.place(), "--broker", brokers))
+            assertThat(run("deploy", file, "--to", flink.place(), "--broker", brokers))
                     .contains("retail runs on the Flink cluster at http://127.0.0.1:");
             Await.until(
                     "orders come through",
@@ -101,14 +87,13 @@ class DeployTest {
             replay(broker, HALF);
             end(broker);
 
-            CommandRun.file(folder, "retail.sql", sql.replace("WHERE quantity > 0", "WHERE quantity >= 1"));
-            assertThat(run("deploy", file, "--broker", brokers)).contains("retail continues with the new SQL");
+            assertThat(run("deploy", file, "--broker", brokers)).contains("its SQL computes the same as before");
 
             replay(other, 0);
             replay(other, HALF);
             end(other);
             try (PipelineRuntime runtime = PipelineRuntime.create(other.bootstrapServers(), new Terminal(false));
-                    RunningPipeline here = runtime.start("retail", plan(runtime, sql, other), EngineChoice.NATIVE, 1)) {
+                    RunningPipeline here = runtime.start("retail", plan(runtime, sql, other), 1)) {
                 for (EmbeddedBroker each : List.of(broker, other)) {
                     Await.until(
                             "all lines are read",
@@ -124,10 +109,7 @@ class DeployTest {
                 assertThat(orders(broker).describeDifference(orders(other))).isEqualTo("none");
                 assertThat(here.status().state().isHealthy()).isTrue();
             }
-            CommandRun refused = CommandRun.of("deploy", file, "--to", "here");
-            assertThat(refused.exitCode()).isNotZero();
-            assertThat(refused.err()).contains("clean_orders would get earlier rows a second time", "--yes");
-            assertThat(run("deploy", file, "--to", "here", "--yes")).contains("'millrace up' runs it from now on");
+            assertThat(run("deploy", file, "--to", "here")).contains("'millrace up' runs it from now on");
         }
     }
 
@@ -143,14 +125,7 @@ class DeployTest {
         try (EmbeddedBroker broker = broker()) {
             String brokers = broker.bootstrapServers();
             run("send", "checkouts", order.formatted(1, 1999), order.formatted(2, 500), "--broker", brokers);
-            run(
-                    "deploy",
-                    folder.resolve("daily_sales.sql").toString(),
-                    "--engine=flink",
-                    "--to",
-                    flink.place(),
-                    "--broker",
-                    brokers);
+            run("deploy", folder.resolve("daily_sales.sql").toString(), "--to", flink.place(), "--broker", brokers);
             Await.until(
                     "both orders are counted",
                     () -> TopicContents.allEvents(brokers, "millrace.served.daily_sales")
@@ -183,7 +158,7 @@ class DeployTest {
         try (EmbeddedBroker broker = broker()) {
             String brokers = broker.bootstrapServers();
             run("send", "tides", "{\"port\": ", "{\"port\": \"Brest\", \"level\": 7}", "--broker", brokers);
-            run("deploy", file, "--engine=flink", "--to", flink.place(), "--broker", brokers);
+            run("deploy", file, "--to", flink.place(), "--broker", brokers);
             Await.until("the alert comes", () -> !alerts.isEmpty());
             assertThat(alerts).containsExactly("{\"port\":\"Brest\",\"level\":7}");
             assertThat(run("read", "millrace.dead-letters", "--json", "--broker", brokers))
@@ -192,75 +167,12 @@ class DeployTest {
                     .filter(path -> path.toString().endsWith(".jar"))
                     .findFirst()
                     .orElseThrow();
-            assertThat(JobJar.planOf(jar)).contains("${file:").doesNotContain("secret-path");
+            assertThat(JobJar.read(jar, JobSpec.FILE)).contains("${file:").doesNotContain("secret-path");
             run("reset", "tides", "--yes", "-C", folder.toString());
             Await.until("the alert comes again", () -> alerts.size() == 2);
 
-            Files.writeString(Path.of(file), """
-                    CREATE TABLE archive (port STRING) WITH (
-                      'connector' = 'jdbc', 'url' = 'jdbc:postgresql://db.invalid/tides', 'table-name' = 'archive');
-                    INSERT INTO archive SELECT port FROM tides;
-                    """, StandardOpenOption.APPEND);
-            assertThat(CommandRun.of("deploy", file, "--broker", brokers).err())
-                    .contains("archive can get rows twice after a failure", "--yes");
         } finally {
             receiver.stop(0);
-        }
-    }
-
-    /** The views are chained to the source, whose decoder must not take their failure for its own. */
-    @Test
-    @Tag("extended")
-    void aFailingJobLosesNoEventAndTakesCorrectedSql() throws Exception {
-        String sql = """
-                SET 'execution.checkpointing.interval' = '1 s';
-                CREATE TABLE sales (cents INT, qty INT) WITH ('connector' = 'kafka', 'topic' = 'checkouts',
-                  'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset', 'format' = 'json');
-                CREATE TABLE tides (port STRING, level INT, PRIMARY KEY (port) NOT ENFORCED) WITH ('connector' = 'upsert-kafka',
-                  'topic' = 'tides', 'properties.bootstrap.servers' = '${BROKER}', 'key.format' = 'json', 'value.format' = 'json');
-                CREATE TABLE prices AS SELECT cents / qty AS price FROM sales;
-                CREATE TABLE takings AS SELECT SUM(cents) AS cents FROM sales;
-                CREATE TABLE levels AS SELECT SUM(level) AS level FROM tides;
-                """;
-        String file = CommandRun.file(folder, "till.sql", sql);
-        try (EmbeddedBroker broker = broker()) {
-            String brokers = broker.bootstrapServers();
-            upsertTides(
-                    brokers, "Brest", "1", "Cork", "20", "Brest", "\"n/a\"", "Hull", "300", "Hull", null, "Cork",
-                    "4000");
-            run("send", "checkouts", "{\"cents\": 100, \"qty\": 2}", "--broker", brokers);
-            run("deploy", file, "--engine=flink", "--to", flink.place(), "--broker", brokers);
-            awaitRow(brokers, "takings", "\"cents\":100");
-            awaitRow(brokers, "levels", "\"level\":4001");
-
-            run("send", "checkouts", "{\"cents\": 900, \"qty\": 0}", "{\"cents\": 7, \"qty\": 1}", "--broker", brokers);
-            Await.until(
-                    "the job fails",
-                    () -> run("logs", "till", "-C", folder.toString()).contains("/ by zero"));
-            CommandRun.file(folder, "till.sql", sql.replace("/ qty", "/ NULLIF(qty, 0)"));
-            assertThat(CommandRun.of("deploy", file, "--broker", brokers).err())
-                    .contains("prices would not equal its new query", "--yes")
-                    .doesNotContainPattern("(?s)error:.*(takings|levels)");
-            run("deploy", file, "--broker", brokers, "--yes");
-
-            awaitRow(brokers, "takings", "\"cents\":1007");
-            assertThat(run("read", "millrace.dead-letters", "--json", "--broker", brokers))
-                    .contains("\"topic\":\"tides\"", "\"offset\":\"2\"")
-                    .doesNotContain("checkouts");
-            run("stop", "till", "-C", folder.toString());
-        }
-    }
-
-    /** @param portsAndLevels a null level is a delete */
-    private static void upsertTides(String brokers, String... portsAndLevels) {
-        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", brokers), new StringSerializer(), new StringSerializer())) {
-            for (int i = 0; i < portsAndLevels.length; i += 2) {
-                String port = "{\"port\": \"" + portsAndLevels[i] + "\"";
-                String level = portsAndLevels[i + 1];
-                var unused = producer.send(new ProducerRecord<>(
-                        "tides", port + "}", level == null ? null : port + ", \"level\": " + level + "}"));
-            }
         }
     }
 
@@ -270,76 +182,6 @@ class DeployTest {
                 () -> TopicContents.allEvents(brokers, "millrace.served." + table)
                                 .count(part)
                         > 0);
-    }
-
-    /** Events keep coming while a file without state moves to the cluster and back, and one with state is rebuilt there. */
-    @Test
-    void aHandOverRepeatsNoRowAndShowsNoPartialResult() throws Exception {
-        String kafka = "WITH ('connector' = 'kafka', 'properties.bootstrap.servers' = '${BROKER}', 'format' = 'json', ";
-        CommandRun.file(
-                folder,
-                "tables.sql",
-                "CREATE TABLE scans (id INT) " + kafka + "'topic' = 'scans', 'scan.startup.mode' = 'earliest-offset');"
-                        + "CREATE TABLE copies (id INT) " + kafka + "'topic' = 'copies');");
-        String copy = CommandRun.file(folder, "copy.sql", "INSERT INTO copies SELECT id FROM scans;");
-        String total = CommandRun.file(folder, "total.sql", "CREATE TABLE total AS SELECT COUNT(*) AS n FROM scans;");
-        AtomicInteger sent = new AtomicInteger();
-        List<Integer> seen = new CopyOnWriteArrayList<>();
-        ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-        try (RunningFolder up = new RunningFolder(folder, 2)) {
-            String brokers = up.place().broker();
-            Callable<JsonNode> table = () -> up.get("/api/tables/total");
-            Future<?> traffic = clock.scheduleWithFixedDelay(
-                    () -> assertThatCode(() -> {
-                                up.post("/api/topics/scans", List.of(Map.of("id", sent.incrementAndGet())));
-                                table.call().findValues("n").forEach(count -> seen.add(count.asInt()));
-                            })
-                            .doesNotThrowAnyException(),
-                    0,
-                    100,
-                    TimeUnit.MILLISECONDS);
-            RunningFolder.until(
-                    "there are rows", () -> table.call().at("/rows/0/n").asInt() > 0);
-
-            assertThat(run("deploy", copy, "--engine=flink", "--to", flink.place()))
-                    .contains("It continues where it stopped here");
-            run("deploy", total, "--engine=flink", "--to", flink.place());
-            assertThat(table.call().path("state").asText()).isEqualTo("catching-up");
-            assertThat(run("deploy", copy, "--to", "here")).contains("from where the job has stopped");
-            int back = sent.get();
-            RunningFolder.until("more events have come", () -> sent.get() > back + 2 || traffic.isDone());
-            assertThat(traffic).isNotDone();
-            clock.shutdown();
-            assertThat(clock.awaitTermination(Await.LIMIT.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
-
-            RunningFolder.until(
-                    "the last event is copied",
-                    () -> TopicContents.allEvents(brokers, "copies").count("{\"id\":" + sent.get() + "}") > 0);
-            TopicContents copies = TopicContents.allEvents(brokers, "copies");
-            assertThat(copies.size()).as("distinct events").isEqualTo(sent.get());
-            assertThat(copies.count("id")).as("all events").isEqualTo(sent.get());
-            RunningFolder.until(
-                    "the total is right", () -> table.call().at("/rows/0/n").asInt() == sent.get());
-            assertThat(seen).isSorted();
-
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", brokers))) {
-                admin.deleteRecords(Map.of(new TopicPartition("scans", 0), RecordsToDelete.beforeOffset(1)))
-                        .all()
-                        .get();
-            }
-            assertThat(CommandRun.of("deploy", total, "--to", "here").err())
-                    .contains("rows would be lost, because topic 'scans' no longer has its oldest events");
-            run("deploy", total, "--to", "here", "--yes");
-            RunningFolder.until(
-                    "it is rebuilt from what is left",
-                    () -> table.call().at("/rows/0/n").asInt() == sent.get() - 1);
-            assertThat(CommandRun.of("deploy", total, "--engine=flink", "--to", flink.place())
-                            .err())
-                    .contains("If total runs on the cluster", "rows would be lost");
-        } finally {
-            clock.shutdownNow();
-        }
     }
 
     private static EmbeddedBroker broker() throws Exception {

@@ -57,7 +57,7 @@ class DeployedLayersTest {
         String paid = view("paid", "SELECT id, shop, cents FROM orders WHERE cents > 0");
         String shops = view("shops", "SELECT shop, COUNT(*) AS n, SUM(cents) AS cents FROM paid GROUP BY shop");
         String total = view("total", "SELECT SUM(n) AS n, SUM(cents) AS cents FROM shops");
-        run("check", folder.toString(), "--for", "flink", "--engine=flink");
+        run("check", folder.toString(), "--for", "flink");
 
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
         try (FlinkProcesses flink = FlinkProcesses.start(state);
@@ -68,14 +68,14 @@ class DeployedLayersTest {
             awaitResults(up);
             Future<?> traffic = clock.scheduleWithFixedDelay(() -> sendAndObserve(up), 0, 200, TimeUnit.MILLISECONDS);
 
-            run("deploy", shops, "--engine=flink", "--to", flink.place());
+            run("deploy", shops, "--begin-anew", "--to", flink.place());
             JsonNode above = up.get("/api/tables/total");
             assertThat(above.path("state").asText()).isEqualTo("catching-up");
             assertThat(above.path("warnings").toString()).contains("rebuilds its results on a Flink cluster");
             awaitResults(up);
 
-            run("deploy", total, "--engine=flink", "--to", flink.place());
-            run("deploy", paid, "--engine=flink", "--to", flink.place());
+            run("deploy", total, "--to", flink.place());
+            run("deploy", paid, "--to", flink.place());
             awaitResults(up);
 
             flink.replaceTaskManager();
@@ -84,7 +84,7 @@ class DeployedLayersTest {
             // The middle layer is rebuilt on the cluster below a layer that runs there too.
             run("deploy", shops, "--to", "here");
             awaitResults(up);
-            run("deploy", shops, "--engine=flink", "--to", flink.place());
+            run("deploy", shops, "--begin-anew", "--to", flink.place());
             awaitResults(up);
 
             for (String file : List.of(total, shops)) {
@@ -99,7 +99,7 @@ class DeployedLayersTest {
         }
     }
 
-    /** The upper layer is stopped, so it cannot read the rebuild before the restart. Afterwards it runs on Flink in the server. */
+    /** The upper layer is stopped, so it cannot read the rebuild before the restart.  */
     @Test
     void aLayerThatHasNotReadARebuildIsStillHeldAfterARestart() throws Exception {
         CommandRun.file(folder, "orders.sql", ORDERS);
@@ -118,10 +118,10 @@ class DeployedLayersTest {
                 RunningFolder.until("total is right", () -> sum(up.get("/api/tables/total"), "n") == sent);
                 run("stop", "total", "-C", folder.toString());
                 send(up, 100);
-                run("deploy", shops, "--engine=flink", "--to", flink.place(), "--broker", brokers);
+                run("deploy", shops, "--begin-anew", "--to", flink.place(), "--broker", brokers);
                 RunningFolder.until("shops is rebuilt", () -> isCurrent(up.get("/api/tables/shops")));
             }
-            try (RunningFolder up = new RunningFolder(folder, 2, "--broker", brokers, "--engine=flink")) {
+            try (RunningFolder up = new RunningFolder(folder, 2, "--broker", brokers)) {
                 RunningFolder.until(
                         "total is served", () -> up.get("/api/tables/total").has("rows"));
                 JsonNode held = up.get("/api/tables/total");

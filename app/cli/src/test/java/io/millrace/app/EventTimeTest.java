@@ -82,7 +82,7 @@ class EventTimeTest {
 
     private CommandRun run(String sql) throws Exception {
         String file = CommandRun.file(folder, "job.sql", sql);
-        CommandRun run = CommandRun.of("run", file, "--engine", "native", "--broker", broker.bootstrapServers());
+        CommandRun run = CommandRun.of("run", file, "--broker", broker.bootstrapServers());
         assertThat(run.exitCode()).as(run.err()).isZero();
         return run;
     }

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables of made-up rows, as tutorials of Flink begin with them. */
 @Tag("slow")
@@ -14,9 +13,8 @@ class FakerCommandTest {
     @TempDir
     private Path folder;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"native", "flink"})
-    void aTableIsReadWithWatermarksAndLookedUpIn(String engine) throws Exception {
+    @Test
+    void aTableIsReadWithWatermarksAndLookedUpIn() throws Exception {
         String script = CommandRun.file(folder, "visits.sql", """
                 CREATE TABLE visits (person INT, page STRING, seen TIMESTAMP(3), now AS PROCTIME(),
                   WATERMARK FOR seen AS seen - INTERVAL '15' SECONDS)
@@ -32,7 +30,7 @@ class FakerCommandTest {
                   JOIN people FOR SYSTEM_TIME AS OF visits.now ON id = person
                   GROUP BY person, TUMBLE(seen, INTERVAL '99' DAYS);
                 """);
-        CommandRun run = CommandRun.of("run", script, "--engine", engine);
+        CommandRun run = CommandRun.of("run", script);
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(run.out().lines())
                 .hasSizeGreaterThan(2)

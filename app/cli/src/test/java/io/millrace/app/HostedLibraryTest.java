@@ -2,8 +2,6 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.testkit.Await;
@@ -98,18 +96,10 @@ class HostedLibraryTest {
     @Test
     @Tag("extended")
     void isWrittenAndRead() throws Exception {
-        assertThat(run("write", WRITE).err())
-                .contains(
-                        "write runs on Flink in this process: the native engine does not support files in format 'avro'");
-        assertThat(engineOf("write")).isEqualTo("flink");
+        run("write", WRITE);
         assertThat(isAllAvro()).isTrue();
 
         CommandProcess reader = run("read", READ);
-        assertThat(reader.err())
-                .contains(
-                        "read runs on Flink in this process: the native engine does not support files in format 'avro'")
-                .doesNotContain("\tat ");
-        assertThat(engineOf("read")).isEqualTo("flink");
         assertThat(newestRows(reader.out()))
                 .containsExactlyInAnyOrder(
                         "[Norge, 250, 15687.50, 2024-02-29T12:00]", "[Österreich, 250, 15625.00, 2024-02-29T12:00]");
@@ -126,10 +116,8 @@ class HostedLibraryTest {
             send(broker, "{\"before\":{\"id\":2,\"country\":\"Norge\"},\"after\":null,\"op\":\"d\"}");
             send(broker, "{\"before\":null,\"after\":{\"id\":3,\"country\":\"Suomi\"},\"op\":\"c\"}");
             CommandProcess process = run("changes", CHANGES, "--broker", broker.bootstrapServers());
-            assertThat(process.err()).doesNotContain("runs on Flink");
             assertThat(newestRows(process.out())).containsExactly("[Norge, 1]", "[Suomi, 1]");
         }
-        assertThat(engineOf("changes")).isEqualTo("native");
     }
 
     private static void send(EmbeddedBroker broker, String event) throws Exception {
@@ -159,7 +147,6 @@ class HostedLibraryTest {
             CommandProcess process = run("found", sql, "--broker", broker.bootstrapServers());
             assertThat(newestRows(process.out())).containsExactly("[Norge, 2]");
         }
-        assertThat(engineOf("found")).isEqualTo("native");
     }
 
     private CommandProcess run(String name, String sql, String... more) throws Exception {
@@ -176,12 +163,6 @@ class HostedLibraryTest {
                 List.of("run", file, "--workers", "1", "-D", "FOLDER=" + folder, "--summary", name + ".json"));
         arguments.addAll(List.of(more));
         return CommandProcess.start(folder, arguments.toArray(String[]::new));
-    }
-
-    private String engineOf(String name) throws IOException {
-        JsonNode summary =
-                new ObjectMapper().readTree(folder.resolve(name + ".json").toFile());
-        return summary.path("engine").asText();
     }
 
     /** Whether every file of the table begins as Avro's specification says. */

@@ -130,7 +130,7 @@ class KafkaCommandTest {
                 );
                 CREATE TABLE printed (part INT, n INT) WITH ('connector' = 'print');
                 INSERT INTO printed SELECT part, n FROM readings WHERE MOD(n, 50000) = 0;
-                """, "--engine", "native");
+                """);
 
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(run.out().lines()).containsExactly("+I[1, 50000]", "+I[1, 100000]", "+I[0, 50000]", "+I[0, 100000]");
@@ -188,15 +188,11 @@ class KafkaCommandTest {
                 INSERT INTO totals SELECT country, COUNT(*), SUM(amount) FROM orders WHERE id < 6 GROUP BY country;
                 """;
 
-        CommandRun onNative = run(sql, "--engine", "native");
-        CommandRun onFlink = run(sql, "--engine", "flink", "--workers", "1");
+        CommandRun run = run(sql);
 
-        assertThat(onNative.exitCode()).as(onNative.err()).isZero();
-        assertThat(onFlink.exitCode()).as(onFlink.err()).isZero();
-        assertThat(lastRows(onNative))
-                .containsEntry("France", "[France, 2, 2.75]")
-                .hasSize(2);
-        assertThat(lastRows(onFlink)).isEqualTo(lastRows(onNative));
+        assertThat(run.exitCode()).as(run.err()).isZero();
+
+        assertThat(lastRows(run)).containsEntry("France", "[France, 2, 2.75]").hasSize(2);
     }
 
     /** The last row of every country; a changelog may be folded on the way there. */

@@ -90,8 +90,8 @@ class KafkaServicesTest {
                     + "SELECT 'confluent' AS who, id FROM of_confluent UNION ALL SELECT 'event hubs', id FROM of_event_hubs"
                     + " UNION ALL SELECT 'msk', id FROM of_msk UNION ALL SELECT 'token', id FROM by_token;";
 
-            CommandRun run = CommandRun.of(
-                    "sql", "--format", "csv", "--engine", "native", CommandRun.file(folder, "services.sql", sql));
+            CommandRun run =
+                    CommandRun.of("sql", "--format", "csv", "--local", CommandRun.file(folder, "services.sql", sql));
 
             assertThat(run.out().lines())
                     .as(run.err())

@@ -269,22 +269,6 @@ class LayersTest {
     }
 
     @Test
-    void aRestartOnFlinkDoesNotAppendRowsAgain() throws Exception {
-        write(
-                "late.sql",
-                "CREATE TABLE flights (delay INT)" + topic("flights")
-                        + "CREATE TABLE late AS SELECT delay AS n FROM flights");
-        try (RunningFolder up = new RunningFolder(folder, 1, "--engine=flink")) {
-            fly(up, 20, "01 08:00");
-            RunningFolder.until("the row is there", () -> counts(up, "late").contains("20"));
-            up.post("/api/pipelines/late/restart", Map.of());
-            fly(up, 40, "01 08:00");
-            RunningFolder.until("it has caught up", () -> counts(up, "late").contains("40"));
-            assertThat(counts(up, "late")).containsExactlyInAnyOrder("20", "40");
-        }
-    }
-
-    @Test
     void aStepThatDoesNotFitIntoMemoryIsDividedAndEndsRight() throws Exception {
         write("sources.sql", "CREATE TABLE flights (delay INT, departed TIMESTAMP(3))" + topic("flights"));
         write("late.sql", "CREATE TABLE late AS SELECT delay FROM flights");

@@ -3,7 +3,6 @@ package io.millrace.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.pipeline.Addresses;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStarter;
@@ -65,8 +64,7 @@ class LiveSqlTest {
             PlannedScript script = runtime.plan(Script.of("bank", SQL));
             PipelineStates states = new PipelineStates(
                     folder.resolve("state"), new Addresses(kafka.bootstrapServers(), "no registry"), false);
-            try (RunningPipeline pipeline =
-                    runtime.resume("bank", script, EngineChoice.NATIVE, 1, states, PipelineStarter.Place.ALONE)) {
+            try (RunningPipeline pipeline = runtime.resume("bank", script, 1, states, PipelineStarter.Place.ALONE)) {
                 Await.until(
                         "there is something to load", () -> pipeline.summary().rowsIn() > 500);
                 for (ServedTable table : serving.serve(script)) {

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
 import io.millrace.testkit.RequiredProgram;
-import io.millrace.testkit.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -88,27 +87,6 @@ class LocalUsersTest {
             assertThat(run(nobody, files)).doesNotContain("up.json");
             assertThat(run(nobody, "curl", "-s", "-w", "%{http_code}", url + "/health/live"))
                     .isEqualTo("200");
-        }
-    }
-
-    @Test
-    void flinkInTheProcessAnswersNoPlainRequests() throws Exception {
-        int port = ServerProcess.freePort();
-        Files.delete(folder.resolve("millrace.yaml"));
-        Files.writeString(folder.resolve("pay.sql"), """
-                SET 'rest.bind-port' = '%d';
-                CREATE TABLE ticks (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5');
-                CREATE TABLE seen (n INT) WITH ('connector' = 'served');
-                INSERT INTO seen SELECT n FROM ticks;""".formatted(port));
-
-        try (RunningFolder up = new RunningFolder(folder, 1, "--engine=flink")) {
-            RunningFolder.until("it has rows", () -> !up.rows("seen").isEmpty());
-
-            HttpRequest jobs = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/jobs"))
-                    .build();
-            HttpResponse<String> answer = HttpClient.newHttpClient().send(jobs, HttpResponse.BodyHandlers.ofString());
-            assertThat(answer.headers().firstValue("Location").orElse(answer.body()))
-                    .startsWith("https://");
         }
     }
 

@@ -20,7 +20,7 @@ import org.apache.flink.table.data.StringData;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A connector that can only look rows up serves joins on both engines, with nothing but its classes and two lines in its jar. */
 @Tag("slow")
@@ -29,8 +29,8 @@ class LookupConnectorTest {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({"native, NONE", "native, PARTIAL", "flink, NONE", "flink, PARTIAL"})
-    void rowsAreLookedUp(String engine, String cache) throws Exception {
+    @ValueSource(strings = {"NONE", "PARTIAL"})
+    void rowsAreLookedUp(String cache) throws Exception {
         String script = CommandRun.file(folder, "capitals.sql", """
                 CREATE TABLE numbers (n INT, seen AS PROCTIME()) WITH ('connector' = 'datagen',
                   'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '3');
@@ -39,7 +39,7 @@ class LookupConnectorTest {
                 CREATE TABLE found (n INT, name STRING) WITH ('connector' = 'print');
                 INSERT INTO found SELECT n, name FROM numbers LEFT JOIN capitals FOR SYSTEM_TIME AS OF numbers.seen ON id = n;
                 """.formatted(cache));
-        CommandRun run = CommandRun.of("run", script, "--engine", engine);
+        CommandRun run = CommandRun.of("run", script);
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(run.out().lines().map(line -> line.replaceFirst("^\\d+> ", "")))
                 .containsExactlyInAnyOrder("+I[1, Helsinki]", "+I[2, Oslo]", "+I[3, null]");

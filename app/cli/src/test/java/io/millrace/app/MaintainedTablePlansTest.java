@@ -8,7 +8,6 @@ import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
-import io.millrace.planner.analysis.RepeatedEvents;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -338,8 +337,6 @@ class MaintainedTablePlansTest {
         assertThat(copy.warnings())
                 .singleElement()
                 .matches(warning -> warning.hint().contains(option));
-        assertThat(RepeatedEvents.onFlink(normalized)).isPresent();
-        assertThat(RepeatedEvents.onFlink(byFlink)).isEmpty();
     }
 
     @Test

@@ -162,7 +162,7 @@ class McpTest {
 
             assertThat(olga.json("plan").path("pipelines")).isEmpty();
             assertThat(olga.text("check")).isEqualTo("No errors or warnings.");
-            assertThat(olga.text("explain", "name", "totals")).contains("Aggregate", "native, keeps");
+            assertThat(olga.text("explain", "name", "totals")).contains("Aggregate", "keeps");
             assertThat(olga.error("explain", "name", outside.toString())).contains("No pipeline is named");
 
             Path edit = project.resolve("largest.sql");

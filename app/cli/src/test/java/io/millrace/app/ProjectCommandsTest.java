@@ -2,16 +2,15 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.base.FileTrees;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that take one file or one statement know the whole project, and so does Flink. */
+/** Commands that take one file or one statement know the whole project. */
 @Tag("slow")
 class ProjectCommandsTest {
     @TempDir
@@ -53,41 +52,26 @@ class ProjectCommandsTest {
                 .contains("2 rows");
     }
 
+    /** As in a build pipeline, which has no server, no access to the broker, and no record of the job. */
     @Test
-    void deployTakesALayerOrNamesWhatFlinkLacks() {
-        CommandRun deployed = deploy("counts");
-        assertThat(deployed.exitCode()).as(deployed.err()).isZero();
-        assertThat(folder.resolve("counts.jar")).isNotEmptyFile();
-
-        CommandRun refused = deploy("hourly");
-        assertThat(refused.exitCode()).isNotZero();
-        assertThat(refused.err()).contains("watermark of the materialized view 'cleaned'", "hourly.sql");
+    void withoutAServerEveryRunWritesTheSameJob() throws Exception {
+        CommandRun layer = deploy("hourly.sql");
+        assertThat(layer.exitCode()).isNotZero();
+        assertThat(layer.err()).contains("reads a view outside the job");
+        String first = manifest();
+        write("counts.sql", "-- by airport\n" + Files.readString(folder.resolve("counts.sql")));
+        assertThat(manifest()).contains("millrace.job.start").isEqualTo(first);
+        write("counts.sql", Files.readString(folder.resolve("counts.sql")).replace("AS n", "AS flights"));
+        assertThat(manifest().lines().filter(line -> line.startsWith("  name: ")))
+                .hasSize(1)
+                .noneMatch(first::contains);
     }
 
-    @Test
-    void layersRunOnFlink() throws Exception {
-        write("millrace.yaml", "engine: flink\n");
-        try (RunningFolder up = new RunningFolder(folder, 3)) {
-            Map<String, String> flight = Map.of("origin", "ATL", "departed", "2001-01-01 08:00:00");
-            up.post("/api/topics/flights", List.of(flight, flight));
-            RunningFolder.until(
-                    "the second layer has both",
-                    () -> up.get("/api/tables/counts").findValuesAsText("n").equals(List.of("2")));
-            assertThat(up.get("/api/tables/counts").has("warnings")).isFalse();
-            assertThat(up.text("/api/pipelines/hourly")).contains("watermark of the materialized view 'cleaned'");
-        }
-    }
-
-    /** As in a build pipeline, which has neither a server nor the jar of the job that it updates. */
-    @Test
-    void aFileThatDoesNotRunHereKeepsItsFlinkDeployment() throws Exception {
-        CommandRun run = deploy("counts");
+    private String manifest() throws Exception {
+        CommandRun run = deploy(".");
         assertThat(run.exitCode()).as(run.err()).isZero();
-        assertThat(run.err()).contains("may already run in flinkdeployment/counts", "--engine native");
-        assertThat(folder.resolve("counts.yaml"))
-                .content()
-                .contains("name: \"counts\"", "usrlib/counts.jar")
-                .doesNotContain("millrace.job");
+        FileTrees.delete(folder.resolve(".millrace"));
+        return Files.readString(folder.resolve("job.yaml"));
     }
 
     @Test
@@ -100,11 +84,11 @@ class ProjectCommandsTest {
     private CommandRun deploy(String name) {
         return CommandRun.of(
                 "deploy",
-                folder.resolve(name + ".sql").toString(),
+                folder.resolve(name).toString(),
                 "--to=kubernetes",
-                "--broker=kafka:9092",
+                "--broker=kafka.invalid:9092",
                 "--savepoints=s3://bucket/flink",
-                "--output=" + folder.resolve(name + ".yaml"));
+                "--output=" + folder.resolve("job.yaml"));
     }
 
     private static CommandRun succeeds(String... arguments) {

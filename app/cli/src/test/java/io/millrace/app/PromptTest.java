@@ -3,7 +3,6 @@ package io.millrace.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.command.ErrorReport;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.sql.ProjectScripts;
 import io.millrace.app.sql.Prompt;
@@ -67,7 +66,7 @@ class PromptTest {
                 runtime,
                 script -> {},
                 new ProjectScripts(folder, Map.of()),
-                new StatementRunner.Options(EngineChoice.AUTO, 1, ResultFormat.TABLE, Map.of(), false),
+                new StatementRunner.Options(1, ResultFormat.TABLE, Map.of(), false),
                 stream(out),
                 messages);
         Prompt opened = new Prompt(

@@ -71,7 +71,7 @@ class QualifyTest {
     }
 
     private List<String> rows(String statements) {
-        CommandRun run = CommandRun.of("sql", table + statements, "--format", "csv", "--engine", "native");
+        CommandRun run = CommandRun.of("sql", table + statements, "--format", "csv", "--local");
         assertThat(run.exitCode()).as(run.err()).isZero();
         return run.out().lines().skip(1).map(line -> line.replace(' ', '_')).toList();
     }

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** JSON and Protobuf with schemas in a registry: written and read on both engines, and by a client of other people. */
+/** JSON and Protobuf with schemas in a registry: written and read , and by a client of other people. */
 @Tag("slow")
 @Tag("extended")
 class RegistryFormatsTest {
@@ -82,33 +82,22 @@ class RegistryFormatsTest {
         return run;
     }
 
-    private List<String> read(String columns, String topic, String format, String engine) throws Exception {
+    private List<String> read(String columns, String topic, String format) throws Exception {
         String sql = table("t", columns, topic, format)
                 + "CREATE TABLE p WITH ('connector' = 'print') LIKE t (EXCLUDING ALL);\nINSERT INTO p SELECT * FROM t;";
-        return run(sql, "--engine", engine)
-                .out()
-                .lines()
-                .map(line -> line.replaceFirst("^[0-9]+> ", "")) // Flink says which thread has printed it
-                .sorted()
-                .toList();
+        return run(sql).out().lines().sorted().toList();
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "json-confluent, native",
-        "json-confluent, flink",
-        "protobuf-confluent, native",
-        "protobuf-confluent, flink"
-    })
-    void bothEnginesReadWhatOneHasWritten(String format, String engine) throws Exception {
-        String topic = format + "-" + engine;
-        run(table("t", COLUMNS, topic, format) + "INSERT INTO t VALUES " + ROWS + ";", "--engine", engine);
+    @ValueSource(strings = {"json-confluent", "protobuf-confluent"})
+    void whatIsWrittenIsRead(String format) throws Exception {
+        String topic = format;
+        run(table("t", COLUMNS, topic, format) + "INSERT INTO t VALUES " + ROWS + ";");
 
-        assertThat(read(COLUMNS, topic, format, "native"))
+        assertThat(read(COLUMNS, topic, format))
                 .containsExactly(
                         "+I[1, tea, 12.50, 2024-05-01T10:00:00.123, [a, b], +I[Köln, 2020-02-29], {x=3}, 0.5]",
-                        "+I[2, null, null, null, [c], +I[null, 1969-12-31], {y=0}, null]")
-                .isEqualTo(read(COLUMNS, topic, format, "flink"));
+                        "+I[2, null, null, null, [c], +I[null, 1969-12-31], {y=0}, null]");
     }
 
     @Test
@@ -118,7 +107,7 @@ class RegistryFormatsTest {
                 + "INSERT INTO t VALUES ('c2', 'b2', 'a2');");
         run(table("t", "b STRING", "grown", "protobuf-confluent") + "INSERT INTO t VALUES ('b3');");
 
-        assertThat(read("a STRING, b STRING, c STRING", "grown", "protobuf-confluent", "native"))
+        assertThat(read("a STRING, b STRING, c STRING", "grown", "protobuf-confluent"))
                 .containsExactly("+I[a1, b1, null]", "+I[a2, b2, c2]", "+I[null, b3, null]");
     }
 
@@ -211,7 +200,7 @@ class RegistryFormatsTest {
                 """, registry.url());
         send(new ProducerRecord<>("theirs", HexFormat.of().parseHex(encoded)));
 
-        assertThat(read(columns, "theirs", "protobuf-confluent", "native"))
+        assertThat(read(columns, "theirs", "protobuf-confluent"))
                 .containsExactly("+I[4000000000, null, +I[Łódź], HOT]");
     }
 

@@ -434,8 +434,8 @@ class RightsMatrixTest {
                 null,
                 0,
                 List.of(
-                        new PipelineStatus.Node("1", from, PipelineStatus.Kind.SOURCE, true, 0, 0, 0, 0, 0),
-                        new PipelineStatus.Node("2", to, PipelineStatus.Kind.SINK, true, 0, 0, 0, 0, 0)),
+                        new PipelineStatus.Node("1", from, PipelineStatus.Kind.SOURCE, 0, 0, 0, 0, 0),
+                        new PipelineStatus.Node("2", to, PipelineStatus.Kind.SINK, 0, 0, 0, 0, 0)),
                 List.of(new PipelineStatus.Edge("1", "2", 0)),
                 List.of(new PipelineStatus.Split("1", ServedFormat.topic(from), "0", 0L, null, 0)),
                 null,

@@ -18,8 +18,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code millrace run} and {@code explain} without a broker: what they print, where, and how they end. */
 @Tag("slow")
@@ -55,16 +53,15 @@ class RunCommandTest {
 
     @Test
     void printsResultsAndNothingElseOnStandardOutput() throws Exception {
-        CommandRun run = CommandRun.of("run", file(PRINTED), "--engine", "native");
+        CommandRun run = CommandRun.of("run", file(PRINTED));
 
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(run.out().lines()).containsExactlyInAnyOrder("+I[1, 1]", "+I[2, 4]", "+I[3, 9]");
-        assertThat(run.err()).contains("native: 100 rows in, 3 out");
+        assertThat(run.err()).contains("100 rows in, 3 out");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"native", "flink"})
-    void deliversAlertsToAWebhookOnBothEngines(String engine) throws Exception {
+    @Test
+    void deliversAlertsToAWebhook() throws Exception {
         List<String> received = Collections.synchronizedList(new ArrayList<>());
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/alerts", exchange -> {
@@ -79,7 +76,7 @@ class RunCommandTest {
                     CREATE TABLE alerts (n BIGINT) WITH (
                       'connector' = 'webhook', 'url' = 'http://127.0.0.1:%d/alerts');
                     INSERT INTO alerts SELECT n FROM numbers WHERE n > 98;
-                    """.formatted(server.getAddress().getPort())), "--engine", engine);
+                    """.formatted(server.getAddress().getPort())));
 
             assertThat(run.exitCode()).as(run.err()).isZero();
             assertThat(String.join("\n", received)).contains("{\"n\":99}").contains("{\"n\":100}");
@@ -99,7 +96,6 @@ class RunCommandTest {
         assertThat(json.fieldNames())
                 .toIterable()
                 .contains(
-                        "engine",
                         "rows_in",
                         "rows_out",
                         "dead_letters",
@@ -109,7 +105,7 @@ class RunCommandTest {
                         "epochs",
                         "latency_p50_ms",
                         "latency_p99_ms");
-        assertThat(json.path("engine").asText()).isEqualTo("native");
+
         assertThat(json.path("rows_in").asLong()).isEqualTo(100);
         assertThat(json.path("rows_out").asLong()).isEqualTo(3);
         assertThat(json.path("epochs").asLong()).isPositive();
@@ -199,10 +195,6 @@ class RunCommandTest {
         assertThat(unknownCommand.exitCode()).isEqualTo(2);
         assertThat(unknownCommand.err()).contains("millrace run");
 
-        CommandRun engine = CommandRun.of("run", file(PRINTED), "--engine", "spark");
-        assertThat(engine.exitCode()).isEqualTo(2);
-        assertThat(engine.err()).contains("spark").contains("native").contains("flink");
-
         CommandRun noFile = CommandRun.of("run");
         assertThat(noFile.exitCode()).isEqualTo(2);
         assertThat(noFile.err()).contains("FILE.sql");
@@ -214,7 +206,7 @@ class RunCommandTest {
         CommandRun nothing = CommandRun.of();
         assertThat(nothing.exitCode()).isEqualTo(2);
         assertThat(nothing.err()).contains("Usage: millrace");
-        assertThat(Stream.of(unknownOption, unknownCommand, engine, noFile, workers, nothing))
+        assertThat(Stream.of(unknownOption, unknownCommand, noFile, workers, nothing))
                 .allSatisfy(run -> assertThat(run.out()).isEmpty())
                 .allSatisfy(RunCommandTest::assertNoStackTrace);
     }
@@ -258,26 +250,24 @@ class RunCommandTest {
     }
 
     @Test
-    void refusesAPlanThatTheNativeEngineDoesNotCover() throws Exception {
+    void refusesAnUnsupportedPlanAtItsPlace() throws Exception {
         String file = file(NUMBERS + """
                 CREATE TABLE sink (n BIGINT, m DOUBLE) WITH ('connector' = 'print');
                 INSERT INTO sink SELECT n, RAND(1) FROM numbers;
                 """);
 
-        CommandRun run = CommandRun.of("run", file, "--engine", "native");
+        CommandRun run = CommandRun.of("run", file);
         CommandRun explained = CommandRun.of("explain", file);
 
-        assertThat(run.exitCode()).isEqualTo(2);
-        assertThat(run.err())
-                .contains("The native engine does not run this plan: ")
-                .contains("--engine auto");
-        assertThat(explained.exitCode()).as(explained.err()).isZero();
-        assertThat(explained.out()).contains("Flink: ").contains("Flink runs this plan");
-        assertNoStackTrace(run);
+        for (CommandRun each : List.of(run, explained)) {
+            assertThat(each.exitCode()).isEqualTo(2);
+            assertThat(each.err()).contains("Millrace does not support function RAND", "SELECT n, RAND(1)");
+            assertNoStackTrace(each);
+        }
     }
 
     @Test
-    void bothEnginesGiveTheSameRowsInTheSamePartitions() throws Exception {
+    void writesRowsIntoTheirPartitions() throws Exception {
         String query = """
                 CREATE TABLE files (bucket BIGINT, n BIGINT, label STRING, seen TIMESTAMP(3), hour_of STRING)
                 PARTITIONED BY (hour_of, bucket) WITH (
@@ -291,16 +281,14 @@ class RunCommandTest {
                 """;
         String file = file(NUMBERS + query);
 
-        CommandRun onNative = CommandRun.of("run", file, "--engine", "native", "-D", "OUT=" + folder + "/native");
-        CommandRun onFlink = CommandRun.of("run", file, "--engine", "flink", "-D", "OUT=" + folder + "/flink");
+        CommandRun run = CommandRun.of("run", file, "-D", "OUT=" + folder + "/native");
 
-        assertThat(onNative.exitCode()).as(onNative.err()).isZero();
-        assertThat(onFlink.exitCode()).as(onFlink.err()).isZero();
+        assertThat(run.exitCode()).as(run.err()).isZero();
+
         List<String> rows = rows(folder.resolve("native"));
         assertThat(rows).hasSize(67);
-        assertThat(rows(folder.resolve("flink"))).isEqualTo(rows);
+
         assertThat(folder.resolve("native/hour_of=23%3A00/bucket=1/_SUCCESS")).exists();
-        assertThat(onFlink.err()).contains("flink: 100 rows in, ");
     }
 
     @Test
@@ -314,7 +302,7 @@ class RunCommandTest {
                 INSERT INTO copied SELECT n FROM parts WHERE part + 1 > 2 AND n > 0;
                 """);
 
-        CommandRun run = CommandRun.of("run", file, "--engine", "flink", "-D", "DIR=" + folder);
+        CommandRun run = CommandRun.of("run", file, "-D", "DIR=" + folder);
 
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(rows(folder.resolve("out"))).singleElement().asString().endsWith("7");
@@ -352,12 +340,7 @@ class RunCommandTest {
         CommandRun run = CommandRun.of("run", file);
 
         assertThat(explained.exitCode()).as(explained.err()).isZero();
-        assertThat(explained.out())
-                .containsSubsequence(
-                        "centimetres",
-                        "The native engine runs this plan.",
-                        "MAX(centimetres)",
-                        "The native engine runs this plan.");
+        assertThat(explained.out()).containsSubsequence("centimetres", "MAX(centimetres)");
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(run.out()).isEqualTo("highest\n-------\n 132400\n(1 row)\n");
         assertThat(CommandRun.of("run", file, "--summary", "s.json").err())

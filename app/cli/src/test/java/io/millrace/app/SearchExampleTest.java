@@ -59,7 +59,6 @@ class SearchExampleTest {
                     assertThat(CommandRun.succeed(
                                     "deploy",
                                     project.toString(),
-                                    "--engine=native",
                                     "--to=" + flink.place(),
                                     "-DDB_HOST=127.0.0.1",
                                     "-DDB_PORT=" + postgres.port(),

@@ -101,37 +101,6 @@ class StalledPipelineTest {
         }
     }
 
-    @Test
-    @Tag("extended")
-    void onFlinkAStallIsShownAndNoRowIsRepeatedSilently() throws Exception {
-        String sql = """
-                CREATE TABLE scans (id INT) WITH ('connector' = 'kafka', 'topic' = 'scans', 'format' = 'json',
-                  'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset');
-                CREATE TABLE hook (id INT) WITH ('connector' = 'webhook', 'url' = 'http://127.0.0.1:%d/');
-                INSERT INTO hook SELECT * FROM scans""".formatted(hook.getAddress().getPort());
-        Path file = Files.writeString(folder.resolve("scans.sql"), sql);
-        try (RunningFolder up = new RunningFolder(folder, 1, "--engine=flink")) {
-            up.post("/api/topics/scans", List.of(Map.of("id", 1)));
-            Files.writeString(file, sql + " WHERE id > 0");
-            RunningFolder.until(
-                    "the edit waits",
-                    () -> up.text("/api/pipelines/scans").contains("hook would get earlier rows a second time"));
-            RunningFolder.until(
-                    "the stall is shown",
-                    () -> up.text("/metrics").contains("millrace_pipeline_stalled{pipeline=\"scans\"} 1"));
-            assertThat(up.text("/api/pipelines/scans")).contains("its sinks to acknowledge rows");
-
-            answer.set(200);
-            RunningFolder.until(
-                    "the stall is over",
-                    () -> up.text("/metrics").contains("millrace_pipeline_stalled{pipeline=\"scans\"} 0"));
-            up.post("/api/pipelines/scans/restart", Map.of());
-            assertThat(folder.resolve(".millrace/up.log"))
-                    .content()
-                    .contains("hook will get earlier rows a second time");
-        }
-    }
-
     private void assertReadersAreWarned(RunningFolder up) throws Exception {
         assertThat(up.text("/api/tables/below")).contains("below" + STALE);
         Map<String, Object> lookup =

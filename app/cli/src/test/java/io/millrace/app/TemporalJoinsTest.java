@@ -70,12 +70,7 @@ class TemporalJoinsTest {
         sell("arrived", 2, "last");
         sell("arrived", 3, "gone");
 
-        assertThat(run("arrived", "native").out().lines())
-                .containsExactlyInAnyOrder("+I[1, 2]", "+I[2, 3]", "+I[3, null]");
-
-        CommandRun onFlink = run("arrived", "flink");
-        assertThat(onFlink.exitCode()).isNotZero();
-        assertThat(onFlink.err()).contains("cannot run on Flink", "join by event time");
+        assertThat(run("arrived").out().lines()).containsExactlyInAnyOrder("+I[1, 2]", "+I[2, 3]", "+I[3, null]");
     }
 
     @Test
@@ -88,14 +83,14 @@ class TemporalJoinsTest {
             sell("sold", second, "tea");
         }
 
-        assertThat(run("sold", "native").out().lines())
+        assertThat(run("sold").out().lines())
                 .containsExactlyInAnyOrder("+I[5, null]", "+I[15, 1]", "+I[25, 2]", "+I[30, null]", "+I[45, 4]");
     }
 
-    private CommandRun run(String time, String engine) throws Exception {
+    private CommandRun run(String time) throws Exception {
         producer.flush();
         String file = CommandRun.file(folder, "job.sql", TABLES.formatted(time));
-        return CommandRun.of("run", file, "--engine", engine, "--broker", broker.bootstrapServers());
+        return CommandRun.of("run", file, "--broker", broker.bootstrapServers());
     }
 
     private static void sell(String time, int second, String item) {

@@ -2,7 +2,6 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,11 +89,6 @@ class UserFunctionsTest {
                 folder, "run", file, "--workers", "1", "-D", "FOLDER=" + folder, "--summary", "summary.json")) {
             int exitCode = process.await(Await.LIMIT);
             assertThat(exitCode).as(process.err()).isZero();
-            String engine = new ObjectMapper()
-                    .readTree(folder.resolve("summary.json").toFile())
-                    .path("engine")
-                    .asText();
-            assertThat(engine).as(process.err()).isEqualTo("native");
             return process.out().lines().toArray(String[]::new);
         }
     }

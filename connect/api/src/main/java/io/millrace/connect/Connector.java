@@ -119,14 +119,6 @@ public interface Connector {
         return false;
     }
 
-    /**
-     * Whether the native engine writes each row of this table exactly once, while Flink repeats rows after a failure. {@code millrace
-     * deploy} asks before it gives up that guarantee.
-     */
-    default boolean repeatsRowsOnlyOnFlink(TableDefinition table) {
-        return false;
-    }
-
     /** Whether its sinks of {@linkplain #isIdempotent idempotent} tables {@linkplain Sink#gathers gather} rows before they deliver them. */
     default boolean gathersKeyedRows() {
         return false;

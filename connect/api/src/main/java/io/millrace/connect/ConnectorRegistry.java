@@ -55,7 +55,8 @@ public final class ConnectorRegistry implements Connectors {
     public Sink createSink(SinkRequest request) {
         if (request.overwrite()) {
             throw new NotNativeException(
-                    "INSERT OVERWRITE of table " + request.table().name());
+                    "INSERT OVERWRITE of table " + request.table().name(),
+                    "Use INSERT INTO; a table with a primary key replaces rows by that key.");
         }
         Connector connector = find(request.table());
         return connector == null ? others(request.table()).createSink(request) : connector.createSink(request);

@@ -154,7 +154,7 @@ public final class TableOptions {
         }
     }
 
-    /** These have a meaning that the engine does not implement: a table that gives one of them runs on Flink. */
+    /** These have a meaning that the engine does not implement: a table that gives one of them is refused. */
     public void notNative(Collection<? extends ConfigOption<?>> options) {
         for (ConfigOption<?> option : options) {
             if (find(option).isPresent()) {
@@ -165,7 +165,8 @@ public final class TableOptions {
 
     /** That an option of this table is not there natively. */
     public NotNativeException notNative(String key) {
-        return new NotNativeException("option '" + prefix + key + "' of table " + table.name());
+        return new NotNativeException(
+                "option '" + prefix + key + "' of table " + table.name(), "Leave the option out.");
     }
 
     /** Fails if an option was given that has no meaning, and names the nearest that has. */

@@ -5,7 +5,6 @@ import io.millrace.data.BatchBuilder;
 import io.millrace.plan.Calc;
 import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.rewrite.Rewrites;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.configuration.Configuration;
@@ -18,11 +17,9 @@ import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.TableDescriptor;
 import org.apache.flink.table.api.TableResult;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
-import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.data.conversion.DataStructureConverter;
 import org.apache.flink.table.data.conversion.DataStructureConverters;
-import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.runtime.typeutils.ExternalTypeInfo;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
@@ -93,17 +90,13 @@ final class FlinkOracle {
     Calc plan(String list, String rest, DataType type) {
         String select = "SELECT " + list + " FROM rows_to_plan " + rest;
         String sink = "sink" + sinks++;
-        tables.createTemporaryTable(
+        tables.createTable(
                 sink,
                 TableDescriptor.forConnector("blackhole")
                         .schema(Schema.newBuilder().fromRowDataType(type).build())
                         .build());
-        ModifyOperation insert = (ModifyOperation) ((TableEnvironmentInternal) tables)
-                .getParser()
-                .parse("INSERT INTO " + sink + " " + select)
-                .get(0);
-        String json = Rewrites.of(tables).flinkPlan(tables, List.of(insert));
-        Plan plan = PlanReader.read(json);
+        Plan plan = PlanReader.read(
+                tables.compilePlanSql("INSERT INTO " + sink + " " + select).asJsonString());
         return (Calc) plan.nodes().stream()
                 .filter(Calc.class::isInstance)
                 .findFirst()

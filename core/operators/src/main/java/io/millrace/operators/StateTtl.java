@@ -40,8 +40,10 @@ public final class StateTtl {
     public static void refuse(PlanNode node) {
         for (StateMetadata state : node.state()) {
             if (state.ttlMillis() > 0) {
-                throw new NotNativeException("state with a time to live (table.exec.state.ttl or the STATE_TTL hint: "
-                        + state.ttlMillis() + " ms for " + state.name() + ") of " + node.description());
+                throw new NotNativeException(
+                        "state with a time to live (table.exec.state.ttl or the STATE_TTL hint: " + state.ttlMillis()
+                                + " ms for " + state.name() + ") of " + node.description(),
+                        "Remove the time to live, or compute this part in a materialized view of its own, without it.");
             }
         }
     }

@@ -35,7 +35,7 @@ public final class Explain {
     /**
      * The plan with a note at the end of each line.
      *
-     * @param annotation what to say of a node, such as the engine that runs it; an empty text says nothing
+     * @param annotation what to say of a node, such as the state that it keeps; an empty text says nothing
      */
     public static String text(Plan plan, Function<PlanNode, String> annotation) {
         Explain explain = new Explain(plan, annotation);

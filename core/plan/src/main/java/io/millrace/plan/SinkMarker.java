@@ -15,9 +15,7 @@ public enum SinkMarker {
     /** The key is unique after each epoch, and retractions are exact. So the engine folds an epoch's changes in place of keeping all rows. */
     FOLDS_BY_KEY("millrace.folds-by-key"),
     /** Millrace's optimizer has made the plan. It runs as it is, without the corrections that Flink's plans get. */
-    FINAL_PLAN("millrace.final-plan"),
-    /** Only Flink's operators run the plan: Flink's optimizer has made it, or it has been adapted to them. The value says why. */
-    FLINK_ONLY("millrace.flink-only");
+    FINAL_PLAN("millrace.final-plan");
 
     private final String key;
 

@@ -6,18 +6,13 @@ import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.Explain;
 import io.millrace.plan.Plan;
-import io.millrace.plan.SinkMarker;
 import io.millrace.plan.expression.ConstantEvaluator;
-import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanWriter;
 import io.millrace.planner.collect.CollectTableFactory;
-import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.PlanBuilder;
-import io.millrace.rewrite.Rewrites;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.apache.flink.table.api.StatementSet;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.internal.StatementSetImpl;
@@ -37,7 +32,7 @@ public final class NativePlanner {
     private NativePlanner() {}
 
     /**
-     * The plan as JSON, by the optimizer that {@link OptimizerChoice} chooses.
+     * The plan as JSON.
      *
      * @param isMaintained the tables that must equal their query as time passes
      * @param stages see {@link Optimizer#optimize}
@@ -55,28 +50,12 @@ public final class NativePlanner {
         return new PlanBuilder(environment, new PlanningContext(environment.getConfig(), EVALUATOR));
     }
 
-    /** Only Millrace's optimizer plans PostgreSQL's dialect. */
     static String json(
             TableEnvironment environment,
             List<ModifyOperation> operations,
             Predicate<ObjectIdentifier> isMaintained,
             BiConsumer<String, LogicalPlan> stages) {
-        Supplier<String> ours = () -> PlanWriter.write(plan(environment, operations, isMaintained, stages));
-        boolean isBound = operations.stream().anyMatch(insert -> insert.getChild() instanceof BoundOperation);
-        return isBound && environment.getConfig().get(OptimizerChoice.OPTION) == OptimizerChoice.FLINK
-                ? ours.get()
-                : OptimizerChoice.choose(
-                        environment.getConfig(),
-                        ours,
-                        reason -> flinkOnly(Rewrites.of(environment).flinkPlan(environment, operations), reason));
-    }
-
-    private static String flinkOnly(String planJson, String reason) {
-        CompiledPlanJson plan = CompiledPlanJson.parseExact(planJson);
-        plan.nodes().stream()
-                .filter(node -> !CompiledPlanJson.sinkTable(node).isMissingNode())
-                .forEach(sink -> SinkMarker.FLINK_ONLY.set(sink, reason));
-        return PlanNumbering.fromOne(plan.toJson());
+        return PlanWriter.write(plan(environment, operations, isMaintained, stages));
     }
 
     private static Plan plan(
@@ -106,19 +85,6 @@ public final class NativePlanner {
 
     /** The answer to {@code EXPLAIN}. */
     static String explain(TableEnvironmentImpl environment, ExplainOperation statement) {
-        return statement.getChild() instanceof BoundOperation
-                ? stagesAndOperators(environment, statement)
-                : OptimizerChoice.choose(
-                        environment.getConfig(),
-                        () -> stagesAndOperators(environment, statement),
-                        reason -> String.valueOf(environment
-                                .executeInternal(statement)
-                                .collect()
-                                .next()
-                                .getField(0)));
-    }
-
-    private static String stagesAndOperators(TableEnvironmentImpl environment, ExplainOperation statement) {
         StringBuilder text = new StringBuilder();
         BiConsumer<String, LogicalPlan> stages = PlanPrinter.changedStages(text::append);
         Operation subject = statement.getChild() instanceof CreateTableASOperation create

@@ -181,11 +181,7 @@ final class PlanningEnvironment {
         return RecursiveSyntax.rewrite(
                 recursions,
                 this::typeOf,
-                AggregateSyntax.rewrite(
-                        environment,
-                        extraAggregates,
-                        files.declare(OptimizerChoice.choose(
-                                environment.getConfig(), () -> PrevSyntax.rewrite(statement), reason -> statement))));
+                AggregateSyntax.rewrite(environment, extraAggregates, files.declare(PrevSyntax.rewrite(statement))));
     }
 
     private RowType typeOf(SqlStatement query) {

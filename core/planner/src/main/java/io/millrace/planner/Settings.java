@@ -166,7 +166,7 @@ final class Settings {
     /** Every option that Flink declares for table programs, and Millrace's own, by key. */
     private static Map<String, ConfigOption<?>> tableOptions() {
         Map<String, ConfigOption<?>> options = new TreeMap<>();
-        options.put(OptimizerChoice.OPTION.key(), OptimizerChoice.OPTION);
+
         options.put(ClientTypes.KEY, ClientTypes.option());
         PythonLimits.OPTIONS.forEach(option -> options.put(option.key(), option));
         options.put(OnError.OPTION.key(), OnError.OPTION);

@@ -16,6 +16,8 @@ import io.millrace.planner.text.Script;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.flink.table.api.EnvironmentSettings;
+import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.types.RowKind;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +39,10 @@ class SoundPlanTest {
 
     /** Earlier releases stored the plans of Flink's optimizer. */
     private static Plan stored(String query) {
-        return plan("SET 'millrace.optimizer' = 'flink'; INSERT INTO printed " + query);
+        TableEnvironment flink = TableEnvironment.create(EnvironmentSettings.inStreamingMode());
+        Script.of("inn.sql", TABLES).statements().forEach(statement -> flink.executeSql(statement.text()));
+        return PlanReader.read(
+                flink.compilePlanSql("INSERT INTO printed " + query).asJsonString());
     }
 
     private static Plan planned(String query) {

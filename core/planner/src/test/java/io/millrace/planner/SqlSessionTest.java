@@ -3,7 +3,6 @@ package io.millrace.planner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.plan.SinkMarker;
 import io.millrace.planner.result.PlannedQuery;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -184,19 +183,6 @@ class SqlSessionTest {
 
     private List<String> complete(String text, int cursor) {
         return session.complete(text, cursor);
-    }
-
-    @Test
-    void flinksOptimizerPlansOnRequestAndOnlyForFlink() {
-        createTables();
-        execute("SET 'millrace.optimizer' = 'flink'");
-
-        assertThat(execute("EXPLAIN SELECT id FROM fruits")).asString().contains("== Optimized Execution Plan ==");
-        assertThat(session.planQuery(statement("SELECT PARSE_JSON(fruit_name) FROM fruits"), true)
-                        .script()
-                        .planJson())
-                .contains(SinkMarker.FLINK_ONLY.key(), "VARIANT")
-                .doesNotContain(SinkMarker.FINAL_PLAN.key());
     }
 
     @Test

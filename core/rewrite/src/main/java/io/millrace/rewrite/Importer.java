@@ -11,7 +11,7 @@ import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.QueryOperation;
 
-/** Converts what Flink's validator has resolved into parts of one logical plan. It throws a {@link FlinkOnlyException} for a construct that has no logical node. */
+/** Converts what Flink's validator has resolved into parts of one logical plan.  */
 public interface Importer {
     LogicalNode insert(ModifyOperation insert, Predicate<ObjectIdentifier> isMaintained);
 

@@ -8,7 +8,6 @@ import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.delegation.Planner;
-import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.QueryOperation;
 
 /** All that needs the classes of Flink's planner, which only the package {@code calcite} can see. */
@@ -34,9 +33,6 @@ public interface Rewrites {
     List<CallPlace> integerCalls(TableEnvironment environment, String query);
 
     OuterOrder outerOrder(TableEnvironment environment, Table query);
-
-    /** The compiled plan of Flink's own, unmodified optimizer. */
-    String flinkPlan(TableEnvironment environment, List<ModifyOperation> inserts);
 
     /** For the parts of one plan that are written in Flink's dialect. */
     Importer importer(TableEnvironment environment, PlanBuilder plan);

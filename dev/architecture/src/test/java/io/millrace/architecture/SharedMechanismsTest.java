@@ -42,7 +42,6 @@ class SharedMechanismsTest {
                 .containsOnly(
                         "Json",
                         // These use the Jackson inside Flink, so that a job jar for a cluster needs no copy of ours.
-                        "PlanSecrets",
                         "VaultSecrets");
         assertThat(callers(call -> call.getTargetOwner().getSimpleName().equals("ObjectMapper")
                         && call.getName().matches("configure|enable|disable|set[A-Z].*|register.*|addMixIn")))
@@ -164,10 +163,7 @@ class SharedMechanismsTest {
                         "ClusterJar", // looks up any connector's factory
                         "DeclaredReceivers", // looks up any connector, before the table is planned
                         "FeedPasswords", // looks up any connector
-                        "FlinkDeployer", // stores the option
                         "ForeignServer", // looks up any connector of a server
-                        "FlinkPlan", // replaces Flink's own kafka and filesystem factories
-                        "KafkaScan", // wraps Flink's Kafka factories
                         "MovedTables", // identifies a served table by its topic
                         "StoredSink", // compares two tables, whatever their connector
                         "TableStatement"); // prints a CREATE TABLE for a topic

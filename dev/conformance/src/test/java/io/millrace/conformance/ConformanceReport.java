@@ -49,7 +49,7 @@ final class ConformanceReport {
     static String page(List<ProgramResult> results, List<ProgramResult> functions, List<Divergence> divergences) {
         StringBuilder page = new StringBuilder(introduction());
         page.append(
-                        "| Flink's tests | number | as expected | after restore | at once | diverge | fail | run on Flink |\n")
+                        "| Flink's tests | number | as expected | after restore | at once | diverge | fail | unsupported |\n")
                 .append("| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |\n");
         counted(results, functions).forEach((name, of) -> page.append(countsLine(name, of)));
         List<ProgramResult> exceptions = new ArrayList<>(results);
@@ -123,7 +123,7 @@ final class ConformanceReport {
                                 .filter(result -> result.outcome() == Outcome.FAILS)
                                 .count(),
                         results.stream()
-                                .filter(result -> result.outcome() == Outcome.FLINK)
+                                .filter(result -> result.outcome() == Outcome.UNSUPPORTED)
                                 .count());
     }
 

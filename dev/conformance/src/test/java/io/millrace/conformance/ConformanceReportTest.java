@@ -13,7 +13,7 @@ class ConformanceReportTest {
 
     private static final List<ProgramResult> COMMITTED = List.of(
             new ProgramResult("Calc", "simple", Outcome.NATIVE, List.of()),
-            new ProgramResult("Calc", "filter", Outcome.FLINK, List.of("Calc: function | x", "Join: outer")),
+            new ProgramResult("Calc", "filter", Outcome.UNSUPPORTED, List.of("Calc: function | x", "Join: outer")),
             new ProgramResult(
                     "Join",
                     "inner",
@@ -26,7 +26,7 @@ class ConformanceReportTest {
 
     private static final List<ProgramResult> FUNCTIONS = List.of(
             new ProgramResult("Cast", "[SQL] CAST(f0 AS INT)", Outcome.NATIVE, List.of()),
-            new ProgramResult("Cast", "[SQL] CAST(f0 AS ROW) | `x`", Outcome.FLINK, List.of("cast to a row")));
+            new ProgramResult("Cast", "[SQL] CAST(f0 AS ROW) | `x`", Outcome.UNSUPPORTED, List.of("cast to a row")));
 
     private static final List<Divergence> DIVERGENCES =
             Divergence.parse("1. Rows come in\nanother order.\n- Join/inner\n\n2. Timers fire later.\n- Calc/simple\n");
@@ -56,14 +56,15 @@ class ConformanceReportTest {
     void namesExceptionsOnlyAndReadsThemAgain() {
         assertThat(ConformanceReport.exceptions(PAGE))
                 .containsExactly(
-                        Map.entry("Calc/filter", List.of(Outcome.FLINK, Outcome.FLINK, Outcome.FLINK)),
+                        Map.entry(
+                                "Calc/filter", List.of(Outcome.UNSUPPORTED, Outcome.UNSUPPORTED, Outcome.UNSUPPORTED)),
                         Map.entry("Join/inner", List.of(Outcome.DIVERGES, Outcome.NATIVE, Outcome.DIVERGES)),
                         Map.entry(
                                 "Cast/[SQL] CAST(f0 AS ROW) \\| `x`",
-                                List.of(Outcome.FLINK, Outcome.FLINK, Outcome.FLINK)));
+                                List.of(Outcome.UNSUPPORTED, Outcome.UNSUPPORTED, Outcome.UNSUPPORTED)));
         assertThat(PAGE)
                 .contains("| `Join/inner` | diverges (1) | native | diverges (1) | changes of sink |")
-                .contains("| `Calc/filter` | flink | flink | flink | Calc: function \\| x |");
+                .contains("| `Calc/filter` | unsupported | unsupported | unsupported | Calc: function \\| x |");
     }
 
     @Test
@@ -98,7 +99,7 @@ class ConformanceReportTest {
                         Outcome.DIVERGES,
                         Outcome.NATIVE,
                         List.of("changes of sink")),
-                new ProgramResult("Calc", "filter", Outcome.FLINK, List.of()),
+                new ProgramResult("Calc", "filter", Outcome.UNSUPPORTED, List.of()),
                 new ProgramResult(
                         "Sink",
                         "conflict",

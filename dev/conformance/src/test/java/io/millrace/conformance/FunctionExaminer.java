@@ -70,7 +70,7 @@ final class FunctionExaminer {
             if (items.size() > 1) {
                 items.forEach(item -> examine(set, List.of(item), input));
             } else {
-                add(set, items.get(0), Outcome.FLINK, "no compiled plan: " + rootMessage(e));
+                add(set, items.get(0), Outcome.UNSUPPORTED, "no compiled plan: " + rootMessage(e));
             }
             return;
         }
@@ -91,7 +91,7 @@ final class FunctionExaminer {
             String difference = difference(item, planned, column, values);
             add(set, item, difference.isEmpty() ? Outcome.NATIVE : Outcome.FAILS, difference);
         } catch (NotNativeException e) {
-            add(set, item, Outcome.FLINK, e.getMessage());
+            add(set, item, Outcome.UNSUPPORTED, e.getMessage());
         } catch (Exception e) {
             String difference = item instanceof FunctionTestItem.Failure failure ? mismatch(failure, e) : e.toString();
             add(set, item, difference.isEmpty() ? Outcome.NATIVE : Outcome.FAILS, difference);

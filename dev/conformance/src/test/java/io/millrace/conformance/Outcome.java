@@ -6,8 +6,8 @@ import java.util.Locale;
 enum Outcome {
     /** Runs natively and gives a wrong table, an error, or other changes after a restore. */
     FAILS,
-    /** A node or function is not native: the whole plan runs on Flink. */
-    FLINK,
+    /** The engine lacks a node or a function. */
+    UNSUPPORTED,
     /** Runs natively and gives something else than Flink's test expects, for a reason that the page explains. */
     DIVERGES,
     /** Runs natively, and gives the changes and the table that Flink's test expects. */

@@ -33,7 +33,7 @@ final class ProgramExaminer {
         } catch (Exception | AssertionError e) {
             return result(
                     program,
-                    Outcome.FLINK,
+                    Outcome.UNSUPPORTED,
                     "no compiled plan: " + Failures.root(e).getMessage());
         }
         return examine(program, compiled);
@@ -45,7 +45,7 @@ final class ProgramExaminer {
             List<String> refusals = refusals(examiner.plan, compiled);
             return refusals.isEmpty()
                     ? examiner.run()
-                    : new ProgramResult(program.topic(), program.id(), Outcome.FLINK, refusals);
+                    : new ProgramResult(program.topic(), program.id(), Outcome.UNSUPPORTED, refusals);
         } catch (Exception e) {
             return result(program, Outcome.FAILS, e.toString());
         }

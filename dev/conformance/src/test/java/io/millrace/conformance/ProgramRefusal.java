@@ -39,13 +39,13 @@ final class ProgramRefusal {
         } catch (Exception e) {
             return e instanceof PlanningException || isExpected(step, e)
                     ? result(Outcome.REFUSED, List.of())
-                    : result(Outcome.FLINK, List.of("no compiled plan: " + e));
+                    : result(Outcome.UNSUPPORTED, List.of("no compiled plan: " + e));
         }
         try {
             Plan plan = PlanReader.read(compiled.json());
             List<String> refusals = ProgramExaminer.refusals(plan, compiled);
             if (!refusals.isEmpty()) {
-                return result(Outcome.FLINK, refusals);
+                return result(Outcome.UNSUPPORTED, refusals);
             }
             new RowByRowRun(program, plan, compiled, Course.ROW_BY_ROW, Restores.NEVER).run();
         } catch (Exception e) {

@@ -123,21 +123,10 @@ final class SqlCorpus {
     private void addRuns() throws IOException {
         for (Path file : files(OWN.resolve("run"), ".*\\.sql")) {
             List<String> expected = directives(file, "-- expect: ");
-            List<String> only = directives(file, "-- only on: ");
-            for (String engine : only.isEmpty() ? List.of("native", "flink") : only) {
-                commands.add(new Command(
-                        "run/" + file.getFileName() + " on " + engine,
-                        List.of(
-                                "run",
-                                file.toString(),
-                                "--engine",
-                                engine,
-                                "-D",
-                                "ENGINE=" + engine,
-                                "-D",
-                                "OUTPUT=" + scratch.resolve(engine)),
-                        expected));
-            }
+            commands.add(new Command(
+                    "run/" + file.getFileName(),
+                    List.of("run", file.toString(), "-D", "OUTPUT=" + scratch.resolve("output")),
+                    expected));
         }
     }
 

@@ -24,7 +24,6 @@ import io.millrace.serve.pipeline.CpuMeter;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.StatusSampler;
-import io.millrace.serve.pipeline.TableKeeper;
 import io.millrace.serve.pipeline.VerifyControl;
 import io.millrace.serve.project.ShownProject;
 import io.millrace.serve.rights.BrokerAcls;
@@ -53,7 +52,7 @@ public final class ServeServer implements AutoCloseable {
     private final FollowedTables followed;
     private final ServedTables tables;
     private final StatusSampler sampler;
-    private final TableKeeper keeper;
+
     private final Browsing browsing;
     private final BrokerAcls acls;
     private final Alerting alerting;
@@ -80,7 +79,7 @@ public final class ServeServer implements AutoCloseable {
         this.followed = new FollowedTables(follower, clients, alerts, budget, options.tableFolder());
         this.tables = new ServedTables(followed);
         this.sampler = new StatusSampler(pipelines, control::hasLoadedPipelines, tables);
-        this.keeper = new TableKeeper(pipelines, tables);
+
         TopicReaders readers = new TopicReaders(clients);
         this.browsing = new Browsing(clients, readers, new Schemas(), new Resender(follower, writer, readers));
         this.acls = new BrokerAcls(clients, tables);
@@ -116,7 +115,6 @@ public final class ServeServer implements AutoCloseable {
         follower.start();
         sampler.measureDisk(() -> disk(options.tableFolder()));
         sampler.start();
-        keeper.start();
     }
 
     /** Tables keep their files beside the state of pipelines, which an embedded broker keeps beside its log. */
@@ -276,7 +274,7 @@ public final class ServeServer implements AutoCloseable {
         if (closed.compareAndSet(false, true)) {
             alerting.close();
             sampler.close();
-            keeper.close();
+
             try {
                 stopListening(); // fails if a request outlasts its time limit
             } finally {

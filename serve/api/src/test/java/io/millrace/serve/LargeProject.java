@@ -66,13 +66,12 @@ final class LargeProject {
                 null,
                 1_000 * samples,
                 List.of(
-                        new Node("0", input, Kind.SOURCE, true, 0, rowsIn, 0, 0, 0),
+                        new Node("0", input, Kind.SOURCE, 0, rowsIn, 0, 0, 0),
                         new Node(
                                 "1",
                                 "join on id0",
                                 "join on id",
                                 Kind.OPERATOR,
-                                true,
                                 rowsIn,
                                 rowsOut,
                                 0,
@@ -84,7 +83,7 @@ final class LargeProject {
                                 null,
                                 1.5,
                                 "orders.sql:3:1"),
-                        new Node("2", name, Kind.SINK, true, rowsOut, 0, 0, 0, 0)),
+                        new Node("2", name, Kind.SINK, rowsOut, 0, 0, 0, 0)),
                 List.of(new Edge("0", "1", rowsIn), new Edge("1", "2", rowsOut)),
                 List.of(new Split(
                         "0", input, "the_topic_of_this_source_has_a_long_name-0", lag, 1_700_000_000_000L, rowsIn)),

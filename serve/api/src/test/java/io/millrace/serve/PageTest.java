@@ -142,12 +142,6 @@ class PageTest {
                         "[...document.querySelectorAll('.edge-label')].some(label => /^[1-9].*\\/s$/.test(label.textContent))"));
         assertThat(browser.evaluate("document.querySelectorAll('.node').length").asInt())
                 .isEqualTo(12);
-        assertThat(browser.evaluate("document.querySelectorAll('.badge.native').length")
-                        .asInt())
-                .isEqualTo(11);
-        assertThat(browser.evaluate("document.querySelectorAll('.badge.flink').length")
-                        .asInt())
-                .isEqualTo(1);
         shows("late", "#graph");
         browser.viewport(800, 900, false);
         assertThat(

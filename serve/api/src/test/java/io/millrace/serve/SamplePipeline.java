@@ -16,27 +16,18 @@ final class SamplePipeline {
         long clean = rows * 97 / 100;
         long late = rows / 400;
         List<Node> nodes = List.of(
-                new Node("1", "orders", Kind.SOURCE, true, 0, rows, 0, 0, 0),
-                new Node("2", "products", Kind.SOURCE, true, 0, 3_684, 0, 0, 0),
-                new Node("3", "clean and parse", Kind.OPERATOR, true, rows, clean, 0, 0, 0),
-                new Node("4", "join product names", Kind.OPERATOR, true, clean, clean, 0, 3_684, 412_000),
-                new Node("5", "tumble 1 h by country", Kind.OPERATOR, true, clean, rows / 60, late, 38, 9_100),
-                new Node(
-                        "6",
-                        "hop 15 min / 1 h by product",
-                        Kind.OPERATOR,
-                        true,
-                        clean,
-                        rows / 9,
-                        late / 2,
-                        5_120,
-                        911_360),
-                new Node("7", "top 10", Kind.OPERATOR, true, rows / 9, rows / 120, 0, 640, 71_000),
-                new Node("8", "customer history", Kind.OPERATOR, false, clean, rows / 1900, 0, 4_372, 1_204_000),
-                new Node("9", "revenue_per_country", Kind.SINK, true, rows / 60, 0, 0, 0, 0),
-                new Node("10", "trending_products", Kind.SINK, true, rows / 120, 0, 0, 0, 0),
-                new Node("11", "suspicious_orders", Kind.SINK, true, rows / 1900, 0, 0, 0, 0),
-                new Node("12", "orders_clean", Kind.SINK, true, clean, 0, 0, 0, 0));
+                new Node("1", "orders", Kind.SOURCE, 0, rows, 0, 0, 0),
+                new Node("2", "products", Kind.SOURCE, 0, 3_684, 0, 0, 0),
+                new Node("3", "clean and parse", Kind.OPERATOR, rows, clean, 0, 0, 0),
+                new Node("4", "join product names", Kind.OPERATOR, clean, clean, 0, 3_684, 412_000),
+                new Node("5", "tumble 1 h by country", Kind.OPERATOR, clean, rows / 60, late, 38, 9_100),
+                new Node("6", "hop 15 min / 1 h by product", Kind.OPERATOR, clean, rows / 9, late / 2, 5_120, 911_360),
+                new Node("7", "top 10", Kind.OPERATOR, rows / 9, rows / 120, 0, 640, 71_000),
+                new Node("8", "customer history", Kind.OPERATOR, clean, rows / 1900, 0, 4_372, 1_204_000),
+                new Node("9", "revenue_per_country", Kind.SINK, rows / 60, 0, 0, 0, 0),
+                new Node("10", "trending_products", Kind.SINK, rows / 120, 0, 0, 0, 0),
+                new Node("11", "suspicious_orders", Kind.SINK, rows / 1900, 0, 0, 0, 0),
+                new Node("12", "orders_clean", Kind.SINK, clean, 0, 0, 0, 0));
         List<Edge> edges = List.of(
                 new Edge("1", "3", rows),
                 new Edge("3", "4", clean),

@@ -72,8 +72,7 @@ class SourceProblemTest {
     }
 
     private static PipelineStatus.Node node(String id, PipelineStatus.Kind kind, long rows, long lateRows) {
-        return new PipelineStatus.Node(
-                id, id, id, kind, true, rows, rows, lateRows, 0, 0, null, null, 0, null, null, null);
+        return new PipelineStatus.Node(id, id, id, kind, rows, rows, lateRows, 0, 0, null, null, 0, null, null, null);
     }
 
     private static boolean isHealthy(PipelineStatus status) {

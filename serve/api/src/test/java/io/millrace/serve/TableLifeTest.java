@@ -97,7 +97,7 @@ class TableLifeTest {
         vote("b", 7);
         server.tables().register(VOTES);
         pipeline = pipeline.with(PipelineStatus.State.STARTING, null);
-        server.tables().refill("retail", List.of("votes"));
+        server.tables().holdOnly(Map.of(VOTES.topic(), "retail"));
         current();
         assertThat(state()).isEqualTo("catching-up");
 
@@ -109,7 +109,7 @@ class TableLifeTest {
             vote("b", 7);
             vote("c", 1);
             current();
-            Await.until("the page learns of it", () -> message().contains("events to go"));
+
             assertThat(votes()).isEqualTo(Map.of("a", 50, "b", 7));
             String secondPage = TABLE + "?after="
                     + api.get(TABLE + "?limit=1").json().get("next").asText();
@@ -117,6 +117,7 @@ class TableLifeTest {
 
             vote("a", 51);
             pipeline = SamplePipeline.at(3000);
+            server.tables().holdOnly(Map.of());
             Await.until("the new rows are shown", () -> state().equals("current"));
             assertThat(votes()).isEqualTo(Map.of("a", 51, "b", 7, "c", 1));
             assertThat(api.get(secondPage).json().toString()).contains("'votes' was rebuilt");
@@ -139,15 +140,6 @@ class TableLifeTest {
         server.tables().holdOnly(Map.of());
         Await.until("the rows are shown", () -> state().equals("current"));
         assertThat(votes()).isEqualTo(Map.of("a", 2));
-    }
-
-    @Test
-    void anEmptyTableShowsRowsAsTheyCome() throws Exception {
-        server.tables().register(VOTES);
-        server.tables().refill("retail", List.of("votes"));
-        pipeline = SamplePipeline.at(2000).catchingUp(true);
-        vote("a", 1);
-        Await.until("the row is shown", () -> votes().equals(Map.of("a", 1)));
     }
 
     @Test

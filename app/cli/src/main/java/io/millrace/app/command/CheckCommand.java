@@ -9,7 +9,6 @@ import io.millrace.app.control.BrokerCheck;
 import io.millrace.app.control.BrokerLoginOption;
 import io.millrace.app.deploy.ClusterCheck;
 import io.millrace.app.foreign.DatabaseComparison;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.OperatorCost;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.TableTraits;
@@ -50,15 +49,8 @@ final class CheckCommand extends OfflineCommand {
     @Option(
             names = "--for",
             paramLabel = "TARGET",
-            description =
-                    "flink: also print what millrace deploy would refuse in each file as errors, and what it would ask about or warn of as warnings.")
+            description = "flink: also warn of tables that a cluster on other machines cannot reach.")
     private @Nullable String target;
-
-    @Option(
-            names = "--engine",
-            paramLabel = "ENGINE",
-            description = "With --for flink: as for millrace deploy. 'flink' checks all files as Flink SQL.")
-    private EngineChoice engine = EngineChoice.AUTO;
 
     @Option(
             names = "--broker",
@@ -103,10 +95,7 @@ final class CheckCommand extends OfflineCommand {
         OfflineProject project = comparison == null ? opened.project() : comparison.migrated(opened.project());
         List<Diagnostic> found = new ArrayList<>(project.check());
         if (target != null && found.stream().noneMatch(Diagnostic::isError)) {
-            ClusterCheck check = new ClusterCheck(runtime);
-            found.addAll(project.checkAsJobs(
-                    engine == EngineChoice.FLINK ? (scripts, position) -> Optional.empty() : check::ofHosted,
-                    check::of));
+            found.addAll(project.checkPlans((plan, position) -> ClusterCheck.of(plan, position, runtime.traits())));
         }
         TestSuite tests = new TestSuite(invocation.workspace(), options.folder(), opened.variables(), "");
         if (!tests.isEmpty() && found.stream().noneMatch(Diagnostic::isError)) {

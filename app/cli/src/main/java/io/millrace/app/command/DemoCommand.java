@@ -76,7 +76,7 @@ final class DemoCommand implements Callable<Integer> {
     private int years = 1;
 
     @Mixin
-    private EngineOptions engine = new EngineOptions();
+    private WorkersOption workers = new WorkersOption();
 
     @Mixin
     private PageOptions page = new PageOptions();
@@ -106,7 +106,8 @@ final class DemoCommand implements Callable<Integer> {
         alerts.read(name::equals, new Terminal());
         if (!name.equals(RETAIL)) {
             UseCase useCase = useCase();
-            new UseCaseDemo(useCase, folder(), speedFactor(useCase.speed()), once, engine, page, alerts, sqlPort).run();
+            new UseCaseDemo(useCase, folder(), speedFactor(useCase.speed()), once, workers, page, alerts, sqlPort)
+                    .run();
             return 0;
         }
 
@@ -180,7 +181,7 @@ final class DemoCommand implements Callable<Integer> {
             RetailReplay replay,
             Terminal terminal)
             throws InterruptedException {
-        RunningPipeline pipeline = runtime.start(name, planned, engine.engine(), engine.workers());
+        RunningPipeline pipeline = runtime.start(name, planned, workers.count());
         serving.show(pipeline);
         startReplay(replay, terminal);
         Watch.untilEnd(pipeline, terminal, () -> showResult(pipeline, serving, tables));
@@ -204,7 +205,7 @@ final class DemoCommand implements Callable<Integer> {
             SchemaRegistry schemas,
             Terminal terminal)
             throws InterruptedException {
-        RunningPipeline pipeline = runtime.start(name, planned, engine.engine(), engine.workers());
+        RunningPipeline pipeline = runtime.start(name, planned, workers.count());
         serving.show(pipeline);
         terminal.say("");
         terminal.say("  Page    " + serving.url());

@@ -3,25 +3,19 @@ package io.millrace.app.command;
 import io.millrace.access.AuditEntry;
 import io.millrace.access.AuditSpool;
 import io.millrace.app.control.BrokerLoginOption;
-import io.millrace.app.control.ServiceOptions;
 import io.millrace.app.deploy.DeployClient;
 import io.millrace.app.deploy.DeployedPipelines;
-import io.millrace.app.deploy.EarlierJob;
-import io.millrace.app.deploy.FlinkDeployer;
-import io.millrace.app.deploy.HandOver;
 import io.millrace.app.deploy.JobDeployer;
 import io.millrace.app.deploy.JobOperation;
 import io.millrace.app.deploy.KubernetesFiles;
+import io.millrace.app.deploy.Wishes;
 import io.millrace.app.pipeline.Addresses;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.catalog.StandaloneScript;
-import io.millrace.planner.result.PlannedScript;
-import io.millrace.planner.text.SqlError;
 import io.millrace.server.project.FolderClaim;
 import io.millrace.server.project.Journal;
 import io.millrace.server.project.StandardPorts;
@@ -33,12 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,14 +63,6 @@ final class DeployCommand implements Callable<Integer> {
     private @Nullable String place;
 
     @Option(
-            names = "--engine",
-            paramLabel = "ENGINE",
-            description =
-                    "'native' runs Millrace's operators in Flink's tasks, and keeps their state. 'flink' runs the file as Flink SQL."
-                            + " Default: auto, which keeps the engine of a deployed file, and else is native where that is possible.")
-    private EngineChoice engine = EngineChoice.AUTO;
-
-    @Option(
             names = "--broker",
             paramLabel = "HOST:PORT",
             description =
@@ -98,7 +82,7 @@ final class DeployCommand implements Callable<Integer> {
     @Option(
             names = "--parallelism",
             paramLabel = "N",
-            description = "Flink's parallelism of the job; on the native engine at most 128. Default: the cluster's.")
+            description = "Flink's parallelism of the job, at most 128. Default: the cluster's.")
     private @Nullable Integer parallelism;
 
     @Option(
@@ -134,18 +118,9 @@ final class DeployCommand implements Callable<Integer> {
             names = "--jar-uri",
             paramLabel = "URI",
             description =
-                    "With --to kubernetes: where the cluster finds the jar, such as s3://bucket/jars/; for Flink SQL, with the name of the jar. Default: in the"
+                    "With --to kubernetes: where the cluster finds the jar, such as s3://bucket/jars/. Default: in the"
                             + " folder /opt/flink/usrlib of the image.")
     private @Nullable String jarUri;
-
-    /** Null unless the native engine was considered, and cannot be used. */
-    private @Nullable String flinkSqlReason;
-
-    /** Moves the files to a session cluster, or with null back from it. */
-    @FunctionalInterface
-    private interface Move {
-        void to(@Nullable URI cluster) throws Exception;
-    }
 
     @Override
     public Integer call() throws Exception {
@@ -159,12 +134,9 @@ final class DeployCommand implements Callable<Integer> {
         }
         Path first = script.files().get(0).toAbsolutePath().normalize();
         boolean isProject = Files.isDirectory(first);
-        if (isProject && (script.files().size() > 1 || engine == EngineChoice.FLINK)) {
+        if (isProject && script.files().size() > 1) {
             throw new MillraceException(
-                    ErrorCode.USAGE,
-                    "A project is deployed by itself, on the native engine",
-                    "Name its SQL files instead.",
-                    null);
+                    ErrorCode.USAGE, "A project is deployed by itself", "Name its SQL files instead.", null);
         }
         Path folder = isProject ? first : StandaloneScript.projectOf(first);
         String name = isProject ? Objects.toString(folder.getFileName(), "project") : nameIn(folder, first);
@@ -177,45 +149,34 @@ final class DeployCommand implements Callable<Integer> {
                 terminal.say(text);
                 journal.write(name, text);
             };
-            FlinkDeployer deployer = new FlinkDeployer(folder, runtime.userClasses(), notices);
+
             DeployClient client = new DeployClient(
                     target(folder, name, isProject, addresses), runtime, notices, isAccepted, terminal::confirm);
             JobDeployer jobs = client.deployer(operation);
-            FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes(addresses.log(), savepoints, parallelism, isAnew);
-            Move move = cluster -> client.run(
-                    operation,
-                    jobs,
-                    cluster,
-                    wishes,
-                    AuditEntry.ofCommand("deploy", name, Objects.toString(cluster, HERE)));
+            Wishes wishes = new Wishes(addresses.log(), savepoints, parallelism, isAnew);
             if (place == null && jobs.isOnKubernetes()) {
                 place = KUBERNETES;
             }
             checkKubernetesOptions();
-            URI known = jobs.place() == null ? deployer.placeOf(name) : jobs.place();
-            boolean isRequired = isProject || engine == EngineChoice.NATIVE || jobs.place() != null;
-            boolean isFlinkSql = deployer.has(name)
-                    || (KUBERNETES.equals(place) && KubernetesFiles.hasFlinkSqlJar(outputFolder(), name));
-            boolean mayBeHosted = engine != EngineChoice.FLINK && (isRequired || !isFlinkSql);
-            if (HERE.equals(place) && jobs.place() != null) {
-                if (jobs.isOnKubernetes()) { // the user acts meanwhile, for any length of time
-                    jobs.takeBack(isAnew);
-                    AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, HERE));
-                } else {
-                    move.to(null);
-                }
-            } else if (HERE.equals(place) && known == null) {
+            URI known = jobs.place() == null ? jobs.formerPlace() : jobs.place();
+            URI cluster = HERE.equals(place) || KUBERNETES.equals(place) ? null : cluster(known);
+            AuditEntry audit = AuditEntry.ofCommand("deploy", name, Objects.toString(cluster, place));
+            if (!HERE.equals(place)) {
+                jobs.requireDeployable(cluster);
+            } else if (known == null) {
                 terminal.say(name + " does not run on a cluster."); // the server may have undone an interrupted move
-            } else if (isRequired && !mayBeHosted) {
-                throw new MillraceException(
-                        ErrorCode.USAGE,
-                        name + " is deployed on the native engine",
-                        "Move it back first, with --to here.",
-                        null);
-            } else if (HERE.equals(place)
-                    || !mayBeHosted
-                    || !deployHosted(folder, name, jobs, known, isRequired, wishes, move)) {
-                deployAsFlinkSql(folder, name, deployer, addresses, runtime, notices);
+                return 0;
+            }
+            jobs.retireFlinkSqlJobs();
+            if (KUBERNETES.equals(place)) {
+                jobs.operator()
+                        .deploy(wishes, new KubernetesFiles.Places(image, jarUri), outputFolder(), this::writeManifest);
+                AuditSpool.of(folder).add(audit);
+            } else if (cluster == null && jobs.isOnKubernetes()) { // the user acts meanwhile, for any length of time
+                jobs.takeBack(isAnew);
+                AuditSpool.of(folder).add(audit);
+            } else {
+                client.run(operation, jobs, cluster, wishes, audit);
             }
         }
         return 0;
@@ -270,131 +231,12 @@ final class DeployCommand implements Callable<Integer> {
         return new JobDeployer.Target(folder, name, files, variables, runFolders, addresses);
     }
 
-    /** Returns false if the files have to run as Flink SQL. */
-    private boolean deployHosted(
-            Path folder,
-            String name,
-            JobDeployer jobs,
-            @Nullable URI known,
-            boolean isRequired,
-            FlinkDeployer.Wishes wishes,
-            Move move)
-            throws Exception {
-        URI cluster = KUBERNETES.equals(place) ? null : cluster(known);
-        String obstacle;
-        try {
-            obstacle = cluster == null ? jobs.operator().obstacle() : jobs.obstacle(cluster);
-        } catch (SqlError e) {
-            if (isRequired) {
-                throw e;
-            }
-            obstacle = "it cannot be planned with the other files of " + folder + " (" + e.getMessage() + ")";
-        }
-        if (obstacle == null && cluster == null) {
-            obstacle = checkForFlinkSqlJobs(folder, jobs, isRequired, wishes.bootstrapServers());
-        }
-        if (obstacle == null && cluster == null) {
-            jobs.operator()
-                    .deploy(wishes, new KubernetesFiles.Places(image, jarUri), outputFolder(), this::writeManifest);
-            AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, KUBERNETES));
-        } else if (obstacle == null) {
-            move.to(cluster);
-        } else if (isRequired) {
-            throw new MillraceException(
-                    ErrorCode.USAGE,
-                    name + " cannot run on the native engine on a cluster, because " + obstacle,
-                    "Deploy such a file by itself, with --engine flink.",
-                    null);
-        } else {
-            flinkSqlReason = obstacle;
-        }
-        return obstacle == null;
-    }
-
-    /** Returns why the files keep to Flink SQL, whose manifest updates a job that may exist instead of adding one; null if they do not. */
-    private static @Nullable String checkForFlinkSqlJobs(
-            Path folder, JobDeployer jobs, boolean isRequired, String broker) {
-        String resources =
-                String.join(" ", jobs.operator().possibleFlinkSqlJobs(ServiceOptions.activePipelines(folder, broker)));
-        if (resources.isEmpty()) {
-            return null;
-        } else if (!isRequired) {
-            return "'millrace up' does not run it with this broker, so it may already run in " + resources
-                    + ". If it does not, add --engine native";
-        }
-        new Terminal()
-                .say(
-                        "Warning: if these files were deployed as Flink SQL before, two jobs would write their tables. Before you apply the new one, run:\n  kubectl delete --ignore-not-found "
-                                + resources);
-        return null;
-    }
-
-    private void deployAsFlinkSql(
-            Path folder,
-            String name,
-            FlinkDeployer deployer,
-            Addresses addresses,
-            PipelineRuntime runtime,
-            Consumer<String> notices)
-            throws IOException {
-        Terminal terminal = new Terminal();
-        Supplier<PlannedScript> planner = () -> StandaloneScript.plan(script.read(places(addresses)), runtime::plan);
-        Supplier<HandOver> handOver = () -> new HandOver(
-                folder, name, script.variables(places(addresses)), addresses, runtime, harm -> agrees(harm, notices));
-        if (HERE.equals(place)) {
-            deployer.takeBack(
-                    name, () -> Files.exists(script.files().get(0)) ? planner.get() : null, isAnew, handOver.get());
-            AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, HERE));
-            return;
-        }
-        URI cluster = KUBERNETES.equals(place) ? null : cluster(deployer.placeOf(name));
-        PlannedScript planned = planner.get();
-        Optional<Path> jar =
-                cluster == null ? Optional.of(outputFolder().resolve(name + ".jar")) : deployer.jarOf(name);
-        if (jar.isPresent() && !isAnew) {
-            planned = new EarlierJob(name, addresses.log(), runtime)
-                    .planFor(jar.get(), script.read(places(addresses)), planned);
-        }
-        if (flinkSqlReason != null) {
-            notices.accept(name + " is deployed as Flink SQL, because " + flinkSqlReason + ".");
-        }
-        deployer.warnOfDifferences(planned);
-        FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes(addresses.log(), savepoints, parallelism, isAnew);
-        if (cluster == null) {
-            deployer.weakerGuarantees(planned).forEach(weaker -> terminal.say("Warning: on Flink, " + weaker + "."));
-            KubernetesFiles files = new KubernetesFiles(runtime.userClasses(), harm -> agrees(harm, notices));
-            write(name, planned, files, wishes, terminal);
-        } else {
-            deployer.deploy(name, planned, cluster, wishes, handOver.get());
-            AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, cluster.toString()));
-        }
-    }
-
     /** Without a running server, a pipeline that comes back is checked against the broker that it was deployed with. */
     private String defaultBroker(Path folder, @Nullable String name) {
         String deployed = HERE.equals(place) && FolderClaim.find(folder).isEmpty()
                 ? DeployedPipelines.brokerOf(folder, name)
                 : null;
         return deployed == null ? StandardPorts.broker(folder) : deployed;
-    }
-
-    private boolean agrees(String harm, Consumer<String> notices) {
-        boolean agrees = isAccepted || new Terminal().confirm(harm);
-        if (agrees) {
-            notices.accept("Accepted: " + harm);
-        }
-        return agrees;
-    }
-
-    private void write(
-            String name, PlannedScript planned, KubernetesFiles files, FlinkDeployer.Wishes wishes, Terminal terminal)
-            throws IOException {
-        Path jar = output == null ? Path.of(name + ".jar") : output.resolveSibling(name + ".jar");
-        writeManifest(
-                files.write(name, planned, jar.toAbsolutePath(), wishes, new KubernetesFiles.Places(image, jarUri)));
-        terminal.say("Wrote " + jar + ". Put it "
-                + (jarUri == null ? "into /opt/flink/usrlib/ of the image" : "to " + jarUri)
-                + " before the FlinkDeployment is applied, and keep it: the next version takes over its state.");
     }
 
     private URI cluster(@Nullable URI known) {

@@ -4,14 +4,10 @@ import io.millrace.app.pipeline.OperatorCost;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.sql.ProjectScripts;
-import io.millrace.data.ErrorCode;
-import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.optimizer.PlanPrinter;
 import io.millrace.plan.Explain;
 import io.millrace.plan.Plan;
-import io.millrace.plan.SinkMarker;
-import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.catalog.StandaloneScript;
@@ -32,10 +28,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code millrace explain}: the plan, and for every node which engine runs it and what state it keeps. */
+/** {@code millrace explain}: the plan, and the state that each node keeps. */
 @Command(
         name = "explain",
-        description = "Show the plan of SQL files, and for every node: native or Flink, and what state it keeps.",
+        description = "Show the plan of SQL files, and the state that each node keeps.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ExplainCommand implements Callable<Integer> {
@@ -57,15 +53,6 @@ final class ExplainCommand implements Callable<Integer> {
             for (PlannedScript planned : hasQueries || showsStages
                     ? plans(read, session(runtime, places))
                     : List.of(StandaloneScript.planAsServed(read, runtime::plan))) {
-                if (showsStages
-                        && CompiledPlanJson.parse(planned.planJson()).nodes().stream()
-                                .anyMatch(SinkMarker.FLINK_ONLY::isOn)) {
-                    throw new MillraceException(
-                            ErrorCode.USAGE,
-                            "--stages shows the passes of Millrace's optimizer, but Flink's plans this SQL",
-                            "Without --stages, the plan says why.",
-                            null);
-                }
                 explain(planned, runtime);
             }
         }
@@ -104,6 +91,17 @@ final class ExplainCommand implements Callable<Integer> {
         return plans;
     }
 
+    private static String annotation(String state, boolean isGrowing) {
+        List<String> notes = new ArrayList<>();
+        if (!state.isEmpty()) {
+            notes.add("keeps " + state);
+        }
+        if (isGrowing) {
+            notes.add("its work for one change grows with its input");
+        }
+        return String.join("; ", notes);
+    }
+
     static void explain(PlannedScript planned, PipelineRuntime runtime) {
         Map<Integer, NodeCoverage> byNode = new HashMap<>();
         List<NodeCoverage> coverage = runtime.coverage(planned);
@@ -114,27 +112,9 @@ final class ExplainCommand implements Callable<Integer> {
         List<OperatorCost> costs = runtime.costs(planned);
         Set<Integer> growing = costs.stream().map(OperatorCost::planNodeId).collect(Collectors.toSet());
         System.out.println(Explain.text(
-                plan,
-                node -> annotation(byNode.get(node.id()))
-                        + (growing.contains(node.id()) ? "; its work for one change grows with its input" : "")));
-        System.out.println(verdict(coverage));
+                plan, node -> annotation(byNode.get(node.id()).state(), growing.contains(node.id()))));
+
         planned.warnings().forEach(warning -> System.out.println(warning.render()));
         costs.forEach(cost -> System.out.println(cost.render()));
-    }
-
-    private static String annotation(NodeCoverage coverage) {
-        if (!coverage.isNative()) {
-            return "Flink: " + coverage.reason();
-        }
-        return coverage.state().isEmpty() ? "native" : "native, keeps " + coverage.state();
-    }
-
-    private static String verdict(List<NodeCoverage> coverage) {
-        long missing = coverage.stream().filter(node -> !node.isNative()).count();
-
-        return missing == 0
-                ? "The native engine runs this plan."
-                : "Flink runs this plan, in this process: the native engine does not support " + missing + " of its "
-                        + coverage.size() + " nodes.";
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.app.command;
 
 import io.millrace.app.pipeline.DeadLetterReport;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.RunSummary;
@@ -34,7 +33,7 @@ final class RunCommand implements Callable<Integer> {
     private ScriptOptions script = new ScriptOptions();
 
     @Mixin
-    private EngineOptions engine = new EngineOptions();
+    private WorkersOption workers = new WorkersOption();
 
     @Mixin
     private LogOptions log = new LogOptions();
@@ -64,15 +63,13 @@ final class RunCommand implements Callable<Integer> {
             kafka.openFor(planned, runtime);
             String name = nameOf(script.files().get(0));
             DeadLetterReport deadLetters = runtime.deadLetters(name, planned, log.isGiven());
-            PipelineStates states = state.open(name, planned, engine.engine(), runtime, log);
+            PipelineStates states = state.open(name, planned, runtime, log);
             RunningPipeline pipeline;
             if (states == null) {
-                pipeline = runtime.start(name, planned, engine.engine(), engine.workers(), deadLetters);
+                pipeline = runtime.start(name, planned, workers.count(), deadLetters);
             } else {
                 pipeline = state.start(
-                        name,
-                        () -> runtime.resume(name, planned, EngineChoice.NATIVE, engine.workers(), deadLetters, states),
-                        terminal);
+                        name, () -> runtime.resume(name, planned, workers.count(), deadLetters, states), terminal);
             }
             Watch.untilEnd(pipeline, terminal, () -> finish(pipeline.summary(), deadLetters, terminal));
         }
@@ -89,7 +86,7 @@ final class RunCommand implements Callable<Integer> {
                     null);
         }
         try (StatementSession session =
-                new StatementSession(log, engine, ResultFormat.TABLE, Path.of(""), variables, terminal)) {
+                new StatementSession(log, workers, ResultFormat.TABLE, Path.of(""), variables, terminal)) {
             session.run(runner -> runner.runTogether(read));
         }
     }

@@ -1,6 +1,5 @@
 package io.millrace.app.command;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.sql.Prompt;
 import io.millrace.app.sql.ResultFormat;
@@ -82,8 +81,13 @@ final class SqlCommand implements Callable<Integer> {
             description = "Value of the variable $${NAME} in the SQL.")
     private Map<String, String> variables = new LinkedHashMap<>();
 
+    @Option(
+            names = "--local",
+            description = "Run all statements in this process, even if millrace up could answer them.")
+    private boolean isLocal;
+
     @Mixin
-    private EngineOptions engine = new EngineOptions();
+    private WorkersOption workers = new WorkersOption();
 
     @Mixin
     private LogOptions log = new LogOptions();
@@ -111,8 +115,8 @@ final class SqlCommand implements Callable<Integer> {
         }
         log.lookIn(project);
         try (StatementSession session =
-                new StatementSession(log, engine, format, project, variables(scripts), terminal)) {
-            if (!log.isGiven() && engine.engine() == EngineChoice.AUTO) {
+                new StatementSession(log, workers, format, project, variables(scripts), terminal)) {
+            if (!log.isGiven() && !isLocal) {
                 session.runner()
                         .askRunning(
                                 () -> FolderClaim.find(project).map(FolderClaim.Place::sql),

@@ -1,7 +1,6 @@
 package io.millrace.app.command;
 
 import io.millrace.app.pipeline.Addresses;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.RestartPolicy;
@@ -11,12 +10,10 @@ import io.millrace.app.pipeline.Terminal;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.ChangedInputException;
-import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.Resumed;
 import io.millrace.planner.result.PlannedScript;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -47,8 +44,7 @@ final class StateOptions {
 
     /** The folder's state for this script; null if none is wanted. */
     @Nullable
-    PipelineStates open(
-            String name, PlannedScript script, EngineChoice engine, PipelineRuntime runtime, LogOptions log) {
+    PipelineStates open(String name, PlannedScript script, PipelineRuntime runtime, LogOptions log) {
         if (folder == null) {
             if (isAnew) {
                 throw new MillraceException(
@@ -61,21 +57,9 @@ final class StateOptions {
         }
         PipelineStates states = new PipelineStates(folder, new Addresses(log.address(), log.registry()), false);
         states.comparePlansWith(runtime::computeTheSame);
-        boolean hasRun = !isAnew
-                && states.has(name, states.withAnyStoredPlan(name, script)); // then the native engine has all of it
-        Optional<NodeCoverage> foreign = engine == EngineChoice.FLINK || hasRun
-                ? Optional.empty()
-                : runtime.coverage(script).stream()
-                        .filter(node -> !node.isNative())
-                        .findFirst();
-        if (engine == EngineChoice.FLINK || foreign.isPresent()) {
-            throw new MillraceException(
-                    ErrorCode.USAGE,
-                    "--state is for pipelines on the native engine, and this one runs on Flink"
-                            + foreign.map(node -> ": the native engine does not support " + node.reason())
-                                    .orElse(""),
-                    "Leave out --state.",
-                    null);
+        boolean hasRun = !isAnew && states.has(name, states.withAnyStoredPlan(name, script));
+        if (!hasRun) {
+            runtime.check(script); // before any state is discarded
         }
         if (isAnew) {
             states.delete(name);

@@ -25,7 +25,7 @@ final class StatementSession implements AutoCloseable {
     @SuppressWarnings("ClosingStandardOutputStreams") // the runner prints on it and leaves it open
     StatementSession(
             LogOptions log,
-            EngineOptions engine,
+            WorkersOption workers,
             ResultFormat format,
             Path project,
             Map<String, String> given,
@@ -38,7 +38,7 @@ final class StatementSession implements AutoCloseable {
                 runtime,
                 script -> kafka.openFor(script, runtime),
                 new ProjectScripts(project, variables),
-                new StatementRunner.Options(engine.engine(), engine.workers(), format, variables, log.isGiven()),
+                new StatementRunner.Options(workers.count(), format, variables, log.isGiven()),
                 System.out,
                 terminal);
         endOfVisit = FeedPresence.beGuest();

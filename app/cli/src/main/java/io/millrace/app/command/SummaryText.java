@@ -10,8 +10,7 @@ final class SummaryText {
     static String of(RunSummary summary) {
         StringBuilder text = new StringBuilder(String.format(
                 Locale.ROOT,
-                "%s: %,d rows in, %,d out, %,d dead letters, %,d late; %.1f s, %,.0f rows/s, %.1f CPU s, %,.0f rows per CPU s",
-                summary.engine(),
+                "%,d rows in, %,d out, %,d dead letters, %,d late; %.1f s, %,.0f rows/s, %.1f CPU s, %,.0f rows per CPU s",
                 summary.rowsIn(),
                 summary.rowsOut(),
                 summary.deadLetters(),

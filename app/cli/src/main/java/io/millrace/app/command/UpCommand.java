@@ -144,7 +144,7 @@ final class UpCommand implements Callable<Integer> {
     private Duration removedStateRetention = Duration.ofDays(Service.REMOVED_STATE_DAYS);
 
     @Mixin
-    private EngineOptions engine = new EngineOptions();
+    private WorkersOption workers = new WorkersOption();
 
     @Mixin
     private ServiceLogOptions log = new ServiceLogOptions();
@@ -230,7 +230,7 @@ final class UpCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Terminal terminal = new Terminal();
-        int workers = engine.workers();
+        int workerCount = workers.count();
         Said said = new Said(terminal);
 
         Restore.requireFinished(folder);
@@ -248,7 +248,7 @@ final class UpCommand implements Callable<Integer> {
         }
         HttpAddress address = page.address(folder);
         if (other != null) {
-            Warmup.run(workers);
+            Warmup.run(workerCount);
         }
         try (Leadership leadership = new Leadership(backup, address, terminal);
                 Service service = new Service(said::say, DeployedPipelines.watch(folder));
@@ -543,8 +543,7 @@ final class UpCommand implements Callable<Integer> {
                 variables(addresses),
                 addresses.log(),
                 ownLog != null,
-                engine.engine(),
-                engine.workers(),
+                workers.count(),
                 new PipelineStates(states, addresses, false),
                 runFolders);
     }

@@ -26,14 +26,14 @@ record UseCaseDemo(
         Path folder,
         double speed,
         boolean once,
-        EngineOptions engine,
+        WorkersOption option,
         PageOptions page,
         AlertOptions alerts,
         SqlPortOptions sqlPort) {
 
     void run() throws IOException, InterruptedException {
         HttpAddress address = page.address(Path.of(""));
-        int workers = engine.workers();
+        int workers = option.count();
         Terminal terminal = new Terminal();
         terminal.say("Starting a broker, and planning " + useCase.name() + ".sql ...");
         List<Event> events = useCase.events().read(folder);
@@ -43,8 +43,7 @@ record UseCaseDemo(
                         Serving.start(ServeOptions.of(kafka.bootstrapServers()).withAddress(address), terminal);
                 SqlService sql = sqlPort.open(address, serving, terminal)) {
             alerts.start(serving, page.forOthers(Path.of(""), serving.url()));
-            var stage = new UseCaseRun.Stage(
-                    kafka.bootstrapServers(), runtime, serving, engine.engine(), workers, terminal);
+            var stage = new UseCaseRun.Stage(kafka.bootstrapServers(), runtime, serving, workers, terminal);
             try (UseCaseRun run = new UseCaseRun(useCase, folder, events, speed, stage);
                     ShutdownGuard guard = ShutdownGuard.closing(List.of(run, serving, kafka))) {
                 RunningPipeline pipeline = run.start(once);

@@ -1,7 +1,6 @@
 package io.millrace.app.command;
 
 import io.millrace.app.pipeline.Addresses;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
@@ -71,14 +70,7 @@ final class Warmup {
                 PipelineStates states =
                         new PipelineStates(project.resolve("pipelines"), new Addresses(broker, ""), false);
                 service.start(
-                        new Project(
-                                project,
-                                Map.of(LogOptions.VARIABLE, broker),
-                                broker,
-                                true,
-                                EngineChoice.NATIVE,
-                                workers,
-                                states),
+                        new Project(project, Map.of(LogOptions.VARIABLE, broker), broker, true, workers, states),
                         runtime,
                         serving.tables());
                 service.awaitStarted(START_LIMIT);

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -121,15 +120,5 @@ public final class ServiceOptions {
     private static ServiceClient client(Path project, FolderClaim.Place place) {
         return new ServiceClient(
                 address(place.url()), FolderClaim.token(project).orElse(null));
-    }
-
-    /** The pipelines that a project's server runs or is starting; none if there is no server, or if it uses another broker. */
-    public static Set<String> activePipelines(Path project, String broker) {
-        return FolderClaim.find(project).filter(place -> broker.equals(place.broker())).stream()
-                .flatMap(place -> client(project, place).pipelines().valueStream())
-                .filter(pipeline -> Set.of("starting", "running")
-                        .contains(pipeline.path("state").asText()))
-                .map(pipeline -> pipeline.path("name").asText())
-                .collect(Collectors.toSet());
     }
 }

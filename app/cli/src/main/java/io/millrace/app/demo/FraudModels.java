@@ -49,8 +49,7 @@ final class FraudModels implements Companion {
         List<SqlStatement> definitions = script.statements().stream()
                 .filter(statement -> !statement.kind().fillsTables())
                 .toList();
-        var options = new StatementRunner.Options(
-                stage.engine(), stage.workers(), ResultFormat.TABLE, script.variables(), true);
+        var options = new StatementRunner.Options(stage.workers(), ResultFormat.TABLE, script.variables(), true);
         StatementRunner runner = new StatementRunner(
                 stage.runtime(), planned -> {}, ProjectScripts.none(), options, System.out, stage.terminal());
         try (runner) {

@@ -2,7 +2,6 @@ package io.millrace.app.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.RunSummary;
 import io.millrace.app.pipeline.RunningPipeline;
@@ -52,13 +51,7 @@ public final class UseCaseRun implements AutoCloseable {
     private volatile boolean isClosed;
 
     /** What a use case runs on. The broker does not have its topics yet. */
-    public record Stage(
-            String broker,
-            PipelineRuntime runtime,
-            Serving serving,
-            EngineChoice engine,
-            int workers,
-            Terminal terminal) {}
+    public record Stage(String broker, PipelineRuntime runtime, Serving serving, int workers, Terminal terminal) {}
 
     /** @param speed infinite: as fast as it goes */
     public UseCaseRun(UseCase useCase, Path folder, List<Event> events, double speed, Stage stage) throws IOException {
@@ -85,7 +78,7 @@ public final class UseCaseRun implements AutoCloseable {
         stage.serving().showProject(sqlFile(), script);
         PlannedScript planned = stage.runtime().plan(script);
         tables = stage.serving().serve(useCase.name(), planned);
-        RunningPipeline started = stage.runtime().start(useCase.name(), planned, stage.engine(), stage.workers());
+        RunningPipeline started = stage.runtime().start(useCase.name(), planned, stage.workers());
         pipeline = started;
         check();
         stage.serving().show(started);

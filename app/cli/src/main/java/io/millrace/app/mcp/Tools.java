@@ -74,8 +74,7 @@ final class Tools {
                         arguments -> fromFiles(project::check)),
                 new Tool(
                         "explain",
-                        "Show the streaming plan of a pipeline in the project's files: its operators, whether the native"
-                                + " engine or Flink runs them, and what state they keep.",
+                        "Show the streaming plan of a pipeline in the project's files: its operators, and what state they keep.",
                         List.of(Parameter.required("name", "A pipeline, or a table that it writes.")),
                         arguments -> fromFiles(
                                 () -> project.explain(arguments.path("name").asText()))));

@@ -99,7 +99,7 @@ final class RunningTables {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     "SUBSCRIBE needs a 'millrace up' that runs the folder",
-                    "Start one, or name its folder with --project; leave out --broker and --engine.",
+                    "Start one, or name its folder with --project; leave out --broker and --local.",
                     null);
         }
         String obstacle = place.isPresent()
@@ -139,7 +139,7 @@ final class RunningTables {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     "This " + verb + " needs a 'millrace up' that runs the folder",
-                    "Start one, or name its folder with --project; leave out --broker and --engine.",
+                    "Start one, or name its folder with --project; leave out --broker and --local.",
                     null);
         } else if (place.isEmpty()) {
             return false;

@@ -2,7 +2,6 @@ package io.millrace.app.sql;
 
 import io.millrace.app.pipeline.DeadLetterReport;
 import io.millrace.app.pipeline.Endings;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.RunSummary;
 import io.millrace.app.pipeline.RunningPipeline;
@@ -71,8 +70,7 @@ public final class StatementRunner implements AutoCloseable {
      * @param variables values of {@code ${NAME}}
      * @param isLogGiven whether somebody has said where the Kafka log is
      */
-    public record Options(
-            EngineChoice engine, int workers, ResultFormat format, Map<String, String> variables, boolean isLogGiven) {
+    public record Options(int workers, ResultFormat format, Map<String, String> variables, boolean isLogGiven) {
         public Options {
             variables = Map.copyOf(variables);
         }
@@ -216,7 +214,7 @@ public final class StatementRunner implements AutoCloseable {
         PlannedScript script = ask(session -> session.planInserts(statements));
         beforeStart.accept(script);
         DeadLetterReport deadLetters = runtime.deadLetters("insert", script, options.isLogGiven());
-        RunningPipeline pipeline = runtime.start("insert", script, options.engine(), options.workers(), deadLetters);
+        RunningPipeline pipeline = runtime.start("insert", script, options.workers(), deadLetters);
         try {
             while (!pipeline.await(CHECK_INTERVAL_MILLIS) && !isCanceled) {
                 terminal.progress(pipeline.summary());
@@ -287,8 +285,7 @@ public final class StatementRunner implements AutoCloseable {
         DeadLetterReport deadLetters = new DeadLetterReport(null);
         long rowsRead;
         CollectedRows.Collected collected = CollectedRows.open(query.collection(), rows::row);
-        try (RunningPipeline pipeline =
-                runtime.start("query", query.script(), options.engine(), options.workers(), deadLetters)) {
+        try (RunningPipeline pipeline = runtime.start("query", query.script(), options.workers(), deadLetters)) {
             long progressNanos = System.nanoTime() + PROGRESS_NANOS;
             while (!pipeline.await(CHECK_INTERVAL_MILLIS) && !isCanceled && !rows.isFull()) {
                 requireReader(rows);

@@ -158,7 +158,7 @@ class FeaturesAndModelsTest {
                         List.of(new SqlFile(topic, sql)), Map.of("BROKER", stage.broker(), "DATA", folder.toString())));
         stage.serving().serve(planned);
         assertThat(stage.serving().awaitCurrent(Await.LIMIT)).isTrue();
-        return stage.runtime().start(topic, planned, stage.engine(), stage.workers());
+        return stage.runtime().start(topic, planned, stage.workers());
     }
 
     private static JsonNode features(String table) throws Exception {

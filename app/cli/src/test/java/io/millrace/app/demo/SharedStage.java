@@ -1,6 +1,5 @@
 package io.millrace.app.demo;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Serving;
@@ -24,7 +23,6 @@ final class SharedStage implements AutoCloseable {
                 broker,
                 PipelineRuntime.create(broker, terminal),
                 Serving.start(ServeOptions.of(broker).withAddress(HttpAddress.onThisMachine(0)), terminal),
-                EngineChoice.NATIVE,
                 2,
                 terminal);
     }

@@ -84,7 +84,7 @@ final class ExpressionTables {
         String query = IntStream.range(0, expressions.size())
                 .mapToObj(i -> "(" + expressions.get(i) + ") AS c" + i)
                 .collect(Collectors.joining(",\n", "SELECT ", from));
-        Session.Result result = session.millrace("sql", "--engine=native", "--format=csv", Page.SET_FLINK + query);
+        Session.Result result = session.millrace("sql", "--local", "--format=csv", Page.SET_FLINK + query);
         if (result.exitCode() != 0) {
             throw new AssertionError(result.output());
         }

@@ -142,7 +142,7 @@ final class BatchJob {
     }
 
     private String deploy(Runnable traffic, String... options) {
-        List<String> arguments = new ArrayList<>(List.of("deploy", "--engine=native"));
+        List<String> arguments = new ArrayList<>(List.of("deploy"));
         (isWhole ? Stream.of(folder) : files.stream().map(folder::resolve))
                 .forEach(path -> arguments.add(path.toString()));
         arguments.addAll(List.of(options));

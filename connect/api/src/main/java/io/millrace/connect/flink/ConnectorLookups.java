@@ -12,7 +12,7 @@ import org.apache.flink.table.connector.source.lookup.LookupFunctionProvider;
 import org.apache.flink.table.connector.source.lookup.PartialCachingLookupProvider;
 import org.jspecify.annotations.Nullable;
 
-/** A table in which rows are only looked up. On Flink that is done a key at a time. */
+/** A table in which rows are only looked up. Its function serves the joins that the engine cannot give to the connector in batches. */
 class ConnectorLookups implements LookupTableSource {
     private final TableOfConnector table;
 

@@ -2,30 +2,24 @@ package io.millrace.connect.flink;
 
 import io.millrace.connect.Connector;
 import io.millrace.dataflow.SinkRequest;
-import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.flink.api.connector.sink2.Sink;
-import org.apache.flink.api.connector.sink2.SinkWriter;
-import org.apache.flink.api.connector.sink2.WriterInitContext;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
-import org.apache.flink.table.connector.sink.SinkV2Provider;
 import org.apache.flink.table.connector.sink.abilities.SupportsPartitioning;
 import org.apache.flink.table.connector.sink.abilities.SupportsWritingMetadata;
-import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.utils.TypeConversions;
 import org.apache.flink.types.RowKind;
 
-/** A table that is written to. */
+/** What the validator needs to know of a table that is written. */
 class ConnectorSinkTable implements DynamicTableSink {
     final TableOfConnector table;
-    private Set<RowKind> kinds = Set.of(RowKind.INSERT);
+
     List<String> metadataKeys = List.of();
     RowType consumedType;
 
@@ -79,8 +73,10 @@ class ConnectorSinkTable implements DynamicTableSink {
     @Override
     public ChangelogMode getChangelogMode(ChangelogMode given) {
         Connector connector = table.connector();
-        kinds = connector.sinkRowKinds(table.definition(), given.getContainedKinds());
-        new Writing(table, consumedType, metadataKeys, kinds).create().close(); // checks the options
+        Set<RowKind> kinds = connector.sinkRowKinds(table.definition(), given.getContainedKinds());
+        connector
+                .createSink(new SinkRequest(table.definition(), consumedType, metadataKeys, kinds))
+                .close(); // checks the options
         ChangelogMode.Builder mode = ChangelogMode.newBuilder();
         kinds.forEach(mode::addContainedKind);
         return mode.build();
@@ -88,13 +84,13 @@ class ConnectorSinkTable implements DynamicTableSink {
 
     @Override
     public SinkRuntimeProvider getSinkRuntimeProvider(DynamicTableSink.Context context) {
-        return SinkV2Provider.of(new Writing(table, consumedType, metadataKeys, kinds), 1);
+        throw new UnsupportedOperationException("The engine writes " + table.name() + " through its connector");
     }
 
     @Override
     public DynamicTableSink copy() {
         ConnectorSinkTable copy = of(table);
-        copy.kinds = kinds;
+
         copy.metadataKeys = metadataKeys;
         copy.consumedType = consumedType;
         return copy;
@@ -103,18 +99,5 @@ class ConnectorSinkTable implements DynamicTableSink {
     @Override
     public String asSummaryString() {
         return table.connector().identifier() + " " + table.name();
-    }
-
-    /** What is to be written. */
-    record Writing(TableOfConnector table, RowType consumedType, List<String> metadataKeys, Set<RowKind> kinds)
-            implements Sink<RowData>, Serializable {
-        io.millrace.dataflow.Sink create() {
-            return table.connector().createSink(new SinkRequest(table.definition(), consumedType, metadataKeys, kinds));
-        }
-
-        @Override
-        public SinkWriter<RowData> createWriter(WriterInitContext context) {
-            return new ConnectorSinkWriter(table.name(), create(), consumedType, context.getProcessingTimeService());
-        }
     }
 }

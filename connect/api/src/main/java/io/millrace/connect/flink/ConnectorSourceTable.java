@@ -1,9 +1,6 @@
 package io.millrace.connect.flink;
 
-import io.millrace.connect.Connector;
 import io.millrace.dataflow.SourceRequest;
-import java.io.Serializable;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +9,6 @@ import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.connector.source.LookupTableSource;
 import org.apache.flink.table.connector.source.ScanTableSource;
-import org.apache.flink.table.connector.source.SourceProvider;
 import org.apache.flink.table.connector.source.abilities.SupportsFilterPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsReadingMetadata;
 import org.apache.flink.table.expressions.ResolvedExpression;
@@ -20,15 +16,12 @@ import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.utils.TypeConversions;
 
-/** A table that is read from. */
+/** What the validator needs to know of a table that is read. */
 class ConnectorSourceTable implements ScanTableSource, SupportsReadingMetadata {
     final TableOfConnector table;
-    private List<String> metadataKeys = List.of();
-    RowType producedType;
 
     ConnectorSourceTable(TableOfConnector table) {
         this.table = table;
-        this.producedType = table.physicalType();
     }
 
     /** In which rows are looked up as well. */
@@ -43,7 +36,7 @@ class ConnectorSourceTable implements ScanTableSource, SupportsReadingMetadata {
         }
 
         @Override
-        ConnectorSourceTable fresh() {
+        public DynamicTableSource copy() {
             return new WithLookups(table);
         }
     }
@@ -60,7 +53,7 @@ class ConnectorSourceTable implements ScanTableSource, SupportsReadingMetadata {
         }
 
         @Override
-        ConnectorSourceTable fresh() {
+        public DynamicTableSource copy() {
             return new WithFilters(table);
         }
     }
@@ -70,7 +63,11 @@ class ConnectorSourceTable implements ScanTableSource, SupportsReadingMetadata {
         ConnectorSourceTable created = isLookedUp
                 ? new WithLookups(table)
                 : table.connector().takesFilters() ? new WithFilters(table) : new ConnectorSourceTable(table);
-        new Reading(table, created.producedType, List.of()).open().close();
+        RowType type = table.physicalType();
+        List<Boolean> needed = Collections.nCopies(type.getFieldCount(), true);
+        table.connector()
+                .createSource(new SourceRequest(table.definition(), type, List.of(), needed, Long.MAX_VALUE))
+                .close();
         return created;
     }
 
@@ -85,8 +82,8 @@ class ConnectorSourceTable implements ScanTableSource, SupportsReadingMetadata {
 
     @Override
     public void applyReadableMetadata(List<String> keys, DataType type) {
-        metadataKeys = List.copyOf(keys);
-        producedType = (RowType) type.getLogicalType();
+        // The plan has them.
+
     }
 
     @Override
@@ -98,36 +95,16 @@ class ConnectorSourceTable implements ScanTableSource, SupportsReadingMetadata {
 
     @Override
     public ScanRuntimeProvider getScanRuntimeProvider(ScanContext context) {
-        Connector connector = table.connector();
-        Reading reading = new Reading(table, producedType, new ArrayList<>(metadataKeys));
-        return SourceProvider.of(new ConnectorSource(reading, connector.isBounded(table.definition())), 1);
-    }
-
-    /** Another one of the same table, to which nothing has been applied. */
-    ConnectorSourceTable fresh() {
-        return new ConnectorSourceTable(table);
+        return () -> table.connector().isBounded(table.definition());
     }
 
     @Override
     public DynamicTableSource copy() {
-        ConnectorSourceTable copy = fresh();
-        copy.metadataKeys = metadataKeys;
-        copy.producedType = producedType;
-        return copy;
+        return new ConnectorSourceTable(table);
     }
 
     @Override
     public String asSummaryString() {
         return table.connector().identifier() + " " + table.name();
-    }
-
-    /** What is to be read. */
-    record Reading(TableOfConnector table, RowType producedType, List<String> metadataKeys) implements Serializable {
-        io.millrace.dataflow.Source open() {
-            List<Boolean> needed = Collections.nCopies(producedType.getFieldCount(), true);
-            return table.connector()
-                    .createSource(
-                            new SourceRequest(table.definition(), producedType, metadataKeys, needed, Long.MAX_VALUE));
-        }
     }
 }

@@ -18,11 +18,9 @@ import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.types.logical.RowType;
 
 /**
- * Makes a {@link Connector} known to Flink: its planner asks for the kinds of rows and the metadata, and a pipeline that runs on Flink
- * reads and writes through the connector itself. Flink finds factories by their class, so each connector has a subclass, which is one
+ * Makes a {@link Connector} known to Flink: its validator asks for the kinds of rows and the metadata.
+ * Flink finds factories by their class, so each connector has a subclass, which is one
  * constructor long, and a line for it in {@code META-INF/services/org.apache.flink.table.factories.Factory}.
- *
- * <p>On Flink a sink has every row at least once. A source starts again where Flink's last checkpoint has it.
  */
 @PublicApi
 public abstract class ConnectorTableFactory implements DynamicTableSourceFactory, DynamicTableSinkFactory {

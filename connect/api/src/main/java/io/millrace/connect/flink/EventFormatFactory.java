@@ -24,8 +24,8 @@ import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
 
 /**
- * Makes a format of events known to Flink, which has none of that name: its planner asks for it, and a pipeline that runs on Flink reads
- * and writes through the format itself. Flink finds factories by their class, so each format has a subclass, which is one constructor
+ * Makes a format of events known to Flink, which has none of that name: its validator asks for it, and a connector of Flink's reads
+ * and writes through it. Flink finds factories by their class, so each format has a subclass, which is one constructor
  * long, and a line for it in {@code META-INF/services/org.apache.flink.table.factories.Factory}.
  */
 public abstract class EventFormatFactory implements DeserializationFormatFactory, SerializationFormatFactory {
@@ -86,7 +86,7 @@ public abstract class EventFormatFactory implements DeserializationFormatFactory
                     throw places.get(0)
                             .options()
                             .wrong(
-                                    "on Flink it is not clear which of the formats 'key.format' and 'value.format' is meant",
+                                    "it is not clear which of the formats 'key.format' and 'value.format' is meant",
                                     "Give each its own '" + identifier + "." + RegistryOptions.SUBJECT.key() + "'.");
                 }
                 return new EventSerializer(places.get(0), (RowType) consumed.getLogicalType());

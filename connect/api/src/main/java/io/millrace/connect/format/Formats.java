@@ -106,8 +106,10 @@ public final class Formats {
             TableOptions options, ConfigOption<String> option, String identifier, FormatFinder others) {
         Format format = Optional.ofNullable(NATIVE.get(identifier))
                 .or(() -> others.find(identifier))
-                .orElseThrow(() -> new NotNativeException("format '" + identifier + "' of table "
-                        + options.table().name()));
+                .orElseThrow(() -> new NotNativeException(
+                        "format '" + identifier + "' of table "
+                                + options.table().name(),
+                        "Choose another format, or put a jar with this one into lib/."));
         String key = option.key();
         String prefix = key.substring(0, key.length() - "format".length()) + identifier + ".";
         return new Chosen(format, options.under(prefix));

@@ -35,9 +35,12 @@ import org.apache.flink.types.RowKind;
 
 /**
  * Tables of any connector that a class loader has as a factory of Flink, if it reads by a {@code Source} and writes by a {@code Sink}, as
- * those of today do. One that needs a job of Flink around it is refused, and its pipeline runs there.
+ * those of today do. One that needs a job of Flink around it  is refused.
  */
 public final class HostedConnectors implements Connectors {
+    private static final String NEEDS_JOB =
+            "Its connector only works in a Flink job. Use one with the interfaces Source and Sink, or a plugin of Kafka Connect with 'connector' = 'kafka-connect'.";
+
     private final ClassLoader classLoader;
 
     /** @param classLoader sees Flink and the jars with connectors */
@@ -61,7 +64,7 @@ public final class HostedConnectors implements Connectors {
                 make(table, "read", () -> scan.getScanRuntimeProvider(ScanRuntimeProviderContext.INSTANCE));
         if (!(provider instanceof SourceProvider sources)) {
             throw new NotNativeException(
-                    "reading by " + provider.getClass().getSimpleName() + " from table " + table.name());
+                    "reading by " + provider.getClass().getSimpleName() + " from table " + table.name(), NEEDS_JOB);
         }
         return HostedSource.of(sources.createSource(), ColumnPicker.of(request), request, classLoader);
     }
@@ -93,7 +96,9 @@ public final class HostedConnectors implements Connectors {
     public Sink createSink(SinkRequest request) {
         TableDefinition table = request.table();
         if (request.overwrite() || !table.partitionKeys().isEmpty()) {
-            throw new NotNativeException("partitions and INSERT OVERWRITE of table " + table.name());
+            throw new NotNativeException(
+                    "partitions and INSERT OVERWRITE of table " + table.name(),
+                    "Use INSERT INTO, and leave out PARTITIONED BY.");
         }
         DynamicTableSink sink = make(
                 table,
@@ -120,7 +125,7 @@ public final class HostedConnectors implements Connectors {
                 make(table, "written", () -> sink.getSinkRuntimeProvider(new SinkRuntimeProviderContext(false)));
         if (!(provider instanceof SinkV2Provider sinks)) {
             throw new NotNativeException(
-                    "writing by " + provider.getClass().getSimpleName() + " to table " + table.name());
+                    "writing by " + provider.getClass().getSimpleName() + " to table " + table.name(), NEEDS_JOB);
         }
         return new HostedSink<>(table.name(), sinks.createSink(), request.consumedType(), classLoader);
     }

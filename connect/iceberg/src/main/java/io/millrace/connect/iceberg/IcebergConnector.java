@@ -73,11 +73,6 @@ public final class IcebergConnector implements Connector {
     }
 
     @Override
-    public boolean repeatsRowsOnlyOnFlink(TableDefinition table) {
-        return !isIdempotent(table);
-    }
-
-    @Override
     public boolean takesFilters() {
         return true;
     }

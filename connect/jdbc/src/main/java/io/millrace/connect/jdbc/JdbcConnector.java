@@ -71,11 +71,6 @@ public final class JdbcConnector implements Connector, FollowedByDigest {
     }
 
     @Override
-    public boolean repeatsRowsOnlyOnFlink(TableDefinition table) {
-        return !isIdempotent(table);
-    }
-
-    @Override
     public @Nullable String placeholder(String option) {
         return option.equals("url") ? "jdbc:postgresql://placeholder.invalid/placeholder" : null;
     }

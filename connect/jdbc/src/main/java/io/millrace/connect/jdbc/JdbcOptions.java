@@ -64,7 +64,8 @@ record JdbcOptions(
         if (dialect == null) {
             String kind = url.replaceFirst("(?s)^(jdbc:[^:]*).*", "$1");
             throw new NotNativeException(
-                    "database '" + kind + "' of table " + options.table().name());
+                    "database '" + kind + "' of table " + options.table().name(),
+                    "Reach it through a plugin of Kafka Connect, with 'connector' = 'kafka-connect'.");
         }
         String user = options.find(JdbcConnectorOptions.USERNAME).orElse(null);
         String password = options.find(JdbcConnectorOptions.PASSWORD).orElse(null);

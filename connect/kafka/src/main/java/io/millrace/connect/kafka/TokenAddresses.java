@@ -15,16 +15,15 @@ public final class TokenAddresses {
 
     private TokenAddresses() {}
 
-    /** For clients of this process, those in Flink's connector too. */
+    /** For all clients of this process. */
     public static synchronized void allow(@Nullable String address) {
         if (address == null) {
             return;
         }
-        for (String property : List.of(ALLOWED, KafkaClasses.ofFlink(ALLOWED))) {
-            String before = System.getProperty(property, "");
-            if (!List.of(before.split(",")).contains(address)) {
-                System.setProperty(property, before.isEmpty() ? address : before + "," + address);
-            }
+
+        String before = System.getProperty(ALLOWED, "");
+        if (!List.of(before.split(",")).contains(address)) {
+            System.setProperty(ALLOWED, before.isEmpty() ? address : before + "," + address);
         }
     }
 }

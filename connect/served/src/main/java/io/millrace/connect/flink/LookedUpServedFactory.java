@@ -16,7 +16,7 @@ import org.apache.flink.table.connector.source.abilities.SupportsWatermarkPushDo
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.DataType;
 
-/** Served tables under Flink, in which rows can also be looked up if they have a key. */
+/** Served tables in which rows can also be looked up if they have a key. */
 public final class LookedUpServedFactory extends ServedTableFactory {
     @Override
     public DynamicTableSource createDynamicTableSource(Context context) {

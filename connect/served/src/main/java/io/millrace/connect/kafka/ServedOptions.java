@@ -25,7 +25,7 @@ public final class ServedOptions {
     /** The name of the connector. */
     public static final String IDENTIFIER = "served";
 
-    /** Where the broker is, for tables that do not say it; a system property, so that a Flink job can be given it too. */
+    /** Where the broker is, for tables that do not say it; a system property, which the validator sees too. */
     public static final String BOOTSTRAP_SERVERS_PROPERTY = DefaultBroker.PROPERTY;
 
     public static final ConfigOption<String> TOPIC = ConfigOptions.key("topic")

@@ -1,12 +1,10 @@
 package io.millrace.connect.kafka;
 
-import io.millrace.kafka.ServedFormat;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.flink.configuration.ConfigOption;
-import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaDynamicTableFactory;
 import org.apache.flink.streaming.connectors.kafka.table.UpsertKafkaDynamicTableFactory;
 import org.apache.flink.table.api.ValidationException;
@@ -15,12 +13,8 @@ import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
 import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.factories.FactoryUtil;
-import org.apache.kafka.clients.admin.NewTopic;
 
-/**
- * Connector {@code served} under Flink: the same topics with the same bytes in them as when the engine writes them, by way
- * of Flink's own Kafka tables.
- */
+/** Describes the connector {@code served} to Flink's validator, as the Kafka table with the same topic. */
 public class ServedTableFactory implements DynamicTableSourceFactory, DynamicTableSinkFactory {
     @Override
     public String factoryIdentifier() {
@@ -51,26 +45,16 @@ public class ServedTableFactory implements DynamicTableSourceFactory, DynamicTab
 
     @Override
     public DynamicTableSink createDynamicTableSink(Context context) {
-        ReadableConfig options = checkOptions(context);
+        checkOptions(context);
         Context kafka = asKafkaTable(context);
-        DynamicTableSink sink = hasPrimaryKey(context)
+        return hasPrimaryKey(context)
                 ? new UpsertKafkaDynamicTableFactory().createDynamicTableSink(kafka)
                 : new KafkaDynamicTableFactory().createDynamicTableSink(kafka);
-        Map<String, String> given = context.getCatalogTable().getOptions();
-        NewTopic topic = ServedFormat.newTopic(
-                ServedOptions.topic(tableName(context), given),
-                hasPrimaryKey(context),
-                options.getOptional(ServedOptions.PARTITIONS),
-                options.getOptional(ServedOptions.RETENTION));
-        ClientProperties properties =
-                ClientProperties.under(kafka.getCatalogTable().getOptions(), "millrace-" + tableName(context));
-        return new ServedTableSink(sink, properties, topic);
     }
 
-    private ReadableConfig checkOptions(Context context) {
+    private void checkOptions(Context context) {
         FactoryUtil.TableFactoryHelper helper = FactoryUtil.createTableFactoryHelper(this, context);
         helper.validateExcept(ServedOptions.PROPERTIES_PREFIX);
-        return helper.getOptions();
     }
 
     private static boolean hasPrimaryKey(Context context) {

@@ -17,7 +17,6 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.Sink;
-import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.Union;
 import io.millrace.plan.Values;
@@ -232,7 +231,7 @@ public final class GraphCompiler implements AutoCloseable {
             }
             return new NodeCoverage(node, null, state.toString());
         } catch (NotNativeException e) {
-            return new NodeCoverage(node, e.getMessage(), "");
+            return new NodeCoverage(node, e, "");
         }
     }
 
@@ -265,9 +264,6 @@ public final class GraphCompiler implements AutoCloseable {
             }
         } else if (node instanceof Values values) {
             return new Prepared(new ValuesSource(values), List.of(), null);
-        } else if (SinkMarker.FLINK_ONLY.isOn(node)) {
-            throw new NotNativeException(
-                    Objects.requireNonNull(node.configuration().get(SinkMarker.FLINK_ONLY.key())));
         } else if (node instanceof Sink sink) {
             PlanNode input = plan.node(sink.inputs().get(0).sourceId());
             return new Prepared(null, table.beforeSink(sink), connectors.createSink(Tables.sinkRequest(sink, input)));

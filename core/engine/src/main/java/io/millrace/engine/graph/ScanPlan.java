@@ -66,6 +66,10 @@ record ScanPlan(SourceRequest request, @Nullable Calc filter) {
                         .toList();
                 Expression inAny = ScanFilter.inAny(pushed.partitions(), table.physicalType());
                 conditions.add(new Condition(inAny, whole, List.of()));
+            } else if (ability instanceof Ability.SourceWatermark) {
+                throw new NotNativeException(
+                        "SOURCE_WATERMARK() of table " + table.name(),
+                        "Give the watermark as an expression, such as WATERMARK FOR ts AS ts - INTERVAL '5' SECOND.");
             } else if (!(ability instanceof Ability.WatermarkPushDown)) {
                 throw new NotNativeException(ability.getClass().getSimpleName() + " of table " + table.name());
             }

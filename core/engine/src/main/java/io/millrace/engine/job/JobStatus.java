@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.millrace.dataflow.LogEnds;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,12 @@ public record JobStatus(
         Map<String, PipelineProgress> pipelines,
         @Nullable String waitingFor,
         @Nullable Point point) {
+    /** Whether it keeps the job from starting again. */
+    @JsonIgnore
+    public boolean isFence() {
+        return point != null && point.epoch() == Point.TAKEN_BACK;
+    }
+
     /**
      * What all tables of the job include, once the tail has delivered a checkpoint.
      *

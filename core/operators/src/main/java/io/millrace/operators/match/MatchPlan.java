@@ -62,10 +62,14 @@ final class MatchPlan {
 
     MatchPlan(Match node, RowType rowType, ExpressionCompiler compiler) {
         if (node.allRows()) {
-            throw new NotNativeException("ALL ROWS PER MATCH");
+            throw new NotNativeException(
+                    "ALL ROWS PER MATCH",
+                    "Use ONE ROW PER MATCH, and join the matches with their rows by the times of the first and the last.");
         }
         if (!node.subsets().isEmpty()) {
-            throw new NotNativeException("SUBSET in MATCH_RECOGNIZE");
+            throw new NotNativeException(
+                    "SUBSET in MATCH_RECOGNIZE",
+                    "Give each variable a measure of its own, and combine those in the outer query.");
         }
         this.rowType = rowType;
         this.partition = Columns.toArray(node.partition());

@@ -92,7 +92,9 @@ final class Navigations {
         } else if (call.calls("PREV") || call.calls("NEXT")) {
             int count = count(call);
             if (count < 0 || (count > 0 && call.calls("NEXT"))) {
-                throw new NotNativeException("NEXT, or PREV with a negative offset, in MATCH_RECOGNIZE");
+                throw new NotNativeException(
+                        "NEXT, or PREV with a negative offset, in MATCH_RECOGNIZE",
+                        "Put the condition on the next variable of the pattern, with PREV or LAST.");
             }
             return rewrite(call.operands().get(0), false, 0, Math.addExact(back, count));
         } else if (call.calls("MATCH_ROWTIME")) {

@@ -42,7 +42,8 @@ sealed interface RowPattern {
             call.operands().forEach(operand -> parts.add(of(operand, variables)));
             return call.calls("|") ? new Alternation(parts) : new Sequence(parts);
         }
-        throw new NotNativeException("PERMUTE or an exclusion in a pattern");
+        throw new NotNativeException(
+                "PERMUTE or an exclusion in a pattern", "Write the orders as alternatives, such as (A B | B A).");
     }
 
     private static int bound(Expression bound) {

@@ -151,7 +151,9 @@ final class LoopPlan {
     }
 
     private static NotNativeException refusal(String what) {
-        return new NotNativeException(what + " over the recursive reference in WITH RECURSIVE");
+        return new NotNativeException(
+                what + " over the recursive reference in WITH RECURSIVE",
+                "Apply it to the result of the recursion, in the outer query.");
     }
 
     private Rows calc(Calc calc, Rows input) {
@@ -184,7 +186,8 @@ final class LoopPlan {
         if (kind == JoinType.FULL
                 || (!followsLeft && !(right.isNumbered() && (kind == JoinType.INNER || kind == JoinType.RIGHT)))) {
             throw new NotNativeException(
-                    "a recursive reference in a subquery, or on the optional side of an outer join, in WITH RECURSIVE");
+                    "a recursive reference in a subquery, or on the optional side of an outer join, in WITH RECURSIVE",
+                    "Join the recursive reference with an inner join.");
         }
         boolean areBoth = left.isNumbered() && right.isNumbered();
         Expression condition = spec.nonEquiCondition();

@@ -54,7 +54,8 @@ public final class SortOperator implements Operator {
     public static OperatorFactory factory(Sort node, RowType inputType, boolean isEnabled) {
         if (!isEnabled) {
             throw new NotNativeException(
-                    "sorting by something other than time, which never ends, and which Flink refuses");
+                    "sorting by something other than time, which never ends",
+                    "Add a LIMIT, or sort when you read the table.");
         }
         SortOrder.check(node.orderBy(), inputType);
         for (LogicalType type : inputType.getChildren()) {

@@ -45,7 +45,8 @@ record WindowFiring(long earlyDelayMillis, long lateDelayMillis, long latenessMi
         long earlyDelay = delayMillis(settings, EARLY, EARLY_DELAY);
         long lateDelay = delayMillis(settings, LATE, LATE_DELAY);
         if (isSession && (earlyDelay != NEVER || lateDelay != NEVER)) {
-            throw new NotNativeException("session windows that fire early or late");
+            throw new NotNativeException(
+                    "session windows that fire early or late", "Remove the settings table.exec.emit.* from this file.");
         }
         long lateness = lateDelay == NEVER
                 ? 0

@@ -5,7 +5,6 @@ import io.millrace.plan.PlanException;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.changelog.KeyedChangelogs;
-import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.QueryText;
 import io.millrace.planner.text.SqlWarning;
 import java.util.List;
@@ -75,13 +74,5 @@ public final class RepeatedEvents {
                                         + "' has a key, but an event that is repeated, as in a second snapshot, counts twice",
                                 "Write SET '" + (canNormalize ? OPTION : FLINKS_OPTION)
                                         + "' = 'true'; before the query to keep one row for each key, or 'false' if no event is ever repeated."));
-    }
-
-    /** What a script loses when Flink runs it, as a clause; empty if nothing. */
-    public static Optional<String> onFlink(PlannedScript script) {
-        Map<String, String> settings = script.configuration();
-        return KeyedChangelogs.isOn(settings) && !settings.containsKey(FLINKS_OPTION)
-                ? Optional.of("a change event that is repeated counts twice, unless '" + FLINKS_OPTION + "' is true")
-                : Optional.empty();
     }
 }

@@ -52,11 +52,6 @@ public final class ProjectPlanner {
         default PlannedScript effective(Pipeline pipeline, PlannedScript planned) {
             return planned;
         }
-
-        /** Whether a pipeline runs natively in the server, which is what passes watermarks from one table to the next. */
-        default boolean passesWatermarks(Pipeline pipeline, PlannedScript planned) {
-            return true;
-        }
     }
 
     /** @param planner plans one script, such as {@code Planner.plan} with its options */
@@ -100,21 +95,7 @@ public final class ProjectPlanner {
     }
 
     private PlannedScript compile(Pipeline pipeline) {
-        PlannedScript planned = planner.apply(script(pipeline));
-        ScriptBuilder outline = catalog.outline(pipeline);
-        List<Definition> timed = withEventTime(outline);
-        boolean hasWatermarks = timed.isEmpty()
-                || (placement.passesWatermarks(pipeline, planned)
-                        && timed.stream().allMatch(this::passesWatermarks));
-        return hasWatermarks
-                ? planned
-                : withoutWatermarks(List.of(pipeline.file().source()), outline);
-    }
-
-    private boolean passesWatermarks(Definition table) {
-        Pipeline writer = catalog.source(table);
-        PlannedScript planned = plans.get(writer);
-        return planned == null || placement.passesWatermarks(writer, planned);
+        return planner.apply(script(pipeline));
     }
 
     private List<Definition> withEventTime(ScriptBuilder outline) {
@@ -124,7 +105,7 @@ public final class ProjectPlanner {
     }
 
     /**
-     * Plans a script whose upstream tables bring no watermarks, because it or they run outside the server.
+     * Plans a script whose upstream tables bring no watermarks, because it runs outside the server.
      *
      * @throws SqlError naming the table, if the script needs one
      */
@@ -141,8 +122,7 @@ public final class ProjectPlanner {
             Mention place = timed.get(0).place();
             throw place.error(
                     "The watermark of the materialized view '" + place.name().text() + "' is needed by "
-                            + own.get(0).name() + ", but it is passed on only between pipelines that 'millrace up'"
-                            + " runs on the native engine",
+                            + own.get(0).name() + ", but it is passed on only between the pipelines of 'millrace up'",
                     "Run both there, or make '" + place.name().text() + "' a view, or declare it in the reading file"
                             + " with 'connector' = 'served' and a WATERMARK of its own.");
         }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.plan.OverAggregate;
-import io.millrace.plan.engines.FlinkLimits;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.text.Script;
@@ -56,16 +54,6 @@ class AggregateSyntaxTest {
         SESSION.execute(statement("CREATE TEMPORARY FUNCTION bool_or AS '" + Twice.class.getName() + "'"));
 
         assertThat(plan("SELECT bool_or(n) FROM t")).doesNotContain("aggCalls");
-    }
-
-    @Test
-    void whatFlinkCannotRunIsNamed() {
-        String json = plan("SELECT s, MEDIAN(n), SUM(COUNT(*)) OVER () FROM t GROUP BY s");
-
-        assertThat(FlinkLimits.of(PlanReader.read(json), sink -> false))
-                .satisfiesExactly(
-                        limit -> assertThat(limit).contains("PERCENTILE_CONT"),
-                        limit -> assertThat(limit).contains("OVER window"));
     }
 
     /** The mark would change its fingerprint, and the operator that has its state. */

@@ -21,7 +21,6 @@ import io.millrace.plan.spec.AsyncOptions;
 import io.millrace.plan.spec.CatalogModel;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RecursionFunction;
-import io.millrace.rewrite.FlinkOnlyException;
 import io.millrace.rewrite.RecursionPart;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +106,10 @@ final class FunctionImport {
         } else if (BuiltInFunctionDefinitions.ML_PREDICT.equals(definition)) {
             return prediction(node, trees.visit(node.getInput(0), outer));
         } else if (definition instanceof TemporalTableFunction) {
-            throw new FlinkOnlyException("this use of a temporal table function");
+            throw new PlanningException(
+                    PlanningException.Clause.TABLE_FUNCTION,
+                    "This use of a temporal table function is not supported",
+                    "Join its table with FOR SYSTEM_TIME AS OF.");
         } else if (definition != null && definition.getKind() == FunctionKind.PROCESS_TABLE) {
             return new ProcessFunctionImport(trees, node)
                     .over(map(node.getInputs(), input -> trees.visit(input, outer)));

@@ -19,7 +19,6 @@ import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.config.OptimizerConfigOptions;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.delegation.Planner;
-import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.planner.calcite.CalciteConfigBuilder;
 import org.apache.flink.table.planner.calcite.FlinkTypeFactory;
@@ -68,11 +67,6 @@ public final class PlannerAccess implements Rewrites {
     @Override
     public OuterOrder outerOrder(TableEnvironment environment, Table query) {
         return OuterSort.of((TableEnvironmentImpl) environment, query);
-    }
-
-    @Override
-    public String flinkPlan(TableEnvironment environment, List<ModifyOperation> inserts) {
-        return PlanJson.of(planner(environment), inserts);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.InsertNode;
+import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.WatermarkNode;
@@ -20,7 +21,6 @@ import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.SinkAbility;
 import io.millrace.plan.spec.SinkTable;
 import io.millrace.plan.spec.TableColumn;
-import io.millrace.rewrite.FlinkOnlyException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,8 +61,11 @@ final class TableImport {
     static TableSourceTable table(TableScan scan) {
         TableSourceTable table = scan.getTable().unwrap(TableSourceTable.class);
         if (table == null) {
-            throw new FlinkOnlyException("the legacy connector of table "
-                    + String.join(".", scan.getTable().getQualifiedName()));
+            throw new PlanningException(
+                    PlanningException.Clause.QUERY,
+                    "The table " + String.join(".", scan.getTable().getQualifiedName())
+                            + " has a legacy connector, which is not supported",
+                    "Declare it with the option 'connector' in place of 'connector.type'.");
         }
         return table;
     }
@@ -163,7 +166,10 @@ final class TableImport {
                                             && metadata.metadataKey().equals(key))),
                     consumed);
         }
-        throw new FlinkOnlyException("row-level changes to table " + sink.contextResolvedTable());
+        throw new PlanningException(
+                PlanningException.Clause.INSERT,
+                "Row-level changes to the table " + sink.contextResolvedTable() + " are not supported",
+                "Write it with INSERT INTO; a table with a primary key takes updates and deletes from its query.");
     }
 
     Expression expression(ResolvedExpression declared) {

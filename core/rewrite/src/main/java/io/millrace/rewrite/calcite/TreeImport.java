@@ -36,7 +36,6 @@ import io.millrace.optimizer.physical.TimeAttributes;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.AsyncOptions;
-import io.millrace.rewrite.FlinkOnlyException;
 import io.millrace.rewrite.Importer;
 import io.millrace.rewrite.PlanBuilder;
 import java.math.BigDecimal;
@@ -183,7 +182,10 @@ final class TreeImport implements Importer {
         } else if (node instanceof Collect) {
             return collectedQuery();
         }
-        return new FlinkOnlyException("the operation " + node.getRelTypeName());
+        return new PlanningException(
+                PlanningException.Clause.QUERY,
+                "The operation " + node.getRelTypeName() + " is not supported",
+                "Write the query with joins, aggregates and set operations.");
     }
 
     static PlanningException collectedQuery() {

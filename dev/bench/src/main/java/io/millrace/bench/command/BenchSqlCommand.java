@@ -1,7 +1,6 @@
 package io.millrace.bench.command;
 
 import io.millrace.app.pipeline.Addresses;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStarter;
@@ -88,12 +87,8 @@ final class BenchSqlCommand implements Callable<Integer> {
                     folder.resolve("state"), new Addresses(kafka.bootstrapServers(), "no registry"), false);
             SqlReaders readers = new SqlReaders(sql.url(), rows);
             try (RunningPipeline pipeline = runtime.resume(
-                    "bench",
-                    script,
-                    EngineChoice.NATIVE,
-                    Runtime.getRuntime().availableProcessors(),
-                    states,
-                    PipelineStarter.Place.ALONE)) {
+                    "bench", script, Runtime.getRuntime().availableProcessors(), states, PipelineStarter.Place.ALONE)) {
+
                 readers.run(10 * rate, 3 * TURN_SECONDS); // for the table to fill and Java to compile
                 compare(pipeline, table, readers);
             }

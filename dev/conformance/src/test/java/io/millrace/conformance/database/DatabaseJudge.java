@@ -6,7 +6,6 @@ import io.millrace.conformance.Failures;
 import io.millrace.conformance.FoldedTable;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.data.NotNativeException;
-import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.errors.PlannerErrors;
@@ -16,7 +15,6 @@ import io.millrace.planner.text.SqlError;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.flink.types.Row;
 import org.jspecify.annotations.Nullable;
@@ -49,15 +47,7 @@ final class DatabaseJudge implements AutoCloseable {
     }
 
     static SqlSession newSession(List<InputTable> tables) {
-        return newSession(tables, OptimizerChoice.MILLRACE);
-    }
-
-    static SqlSession newSession(List<InputTable> tables, OptimizerChoice optimizer) {
-        SqlSession opened = new SqlSession(PlannerOptions.defaults()
-                .withConfiguration(
-                        optimizer == OptimizerChoice.MILLRACE
-                                ? Map.of()
-                                : Map.of(OptimizerChoice.OPTION.key(), optimizer.toString())));
+        SqlSession opened = new SqlSession(PlannerOptions.defaults());
         for (InputTable table : tables) {
             opened.execute(Script.of("table", table.planned()).statements().get(0));
         }
@@ -111,7 +101,7 @@ final class DatabaseJudge implements AutoCloseable {
         try {
             return new Prepared(sql, new NativeQuery(planned, tables), EQUAL);
         } catch (NotNativeException e) {
-            return new Prepared(sql, null, Verdict.of(Verdict.Kind.ON_FLINK, String.valueOf(e.getMessage())));
+            return new Prepared(sql, null, Verdict.of(Verdict.Kind.UNSUPPORTED, String.valueOf(e.getMessage())));
         } catch (RuntimeException | LinkageError e) {
             return new Prepared(sql, null, Verdict.of(Verdict.Kind.WRONG, "does not compile: " + Failures.stack(e)));
         }

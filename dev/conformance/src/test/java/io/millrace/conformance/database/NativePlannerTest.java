@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.plan.Explain;
 import io.millrace.plan.Plan;
-import io.millrace.plan.engines.FlinkLimits;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.result.PlannedScript;
@@ -194,7 +193,6 @@ class NativePlannerTest {
                         .statements())
                 .planJson());
         assertThat(Explain.text(plan)).containsOnlyOnce("Sink(").containsOnlyOnce("TableSourceScan(");
-        assertThat(FlinkLimits.of(plan, sink -> true)).isEmpty();
     }
 
     @Test

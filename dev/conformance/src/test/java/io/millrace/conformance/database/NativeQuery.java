@@ -15,7 +15,7 @@ import io.millrace.engine.graph.GraphCompiler;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.Dataflow;
 import io.millrace.expression.user.FunctionClasses;
-import io.millrace.plan.SinkMarker;
+import io.millrace.plan.Match;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
@@ -90,11 +90,11 @@ final class NativeQuery {
         }
     }
 
-    /** Also runs a plan of Flink's optimizer, as if an earlier release had stored it. */
-    static NativeQuery asStored(PlannedQuery query, Collection<InputTable> inputs) {
+    /** With the semantics of patterns that stored plans of Flink's optimizer have. */
+    static NativeQuery withFlinksPatterns(PlannedQuery query, Collection<InputTable> inputs) {
         PlannedScript script = query.script();
         CompiledPlanJson plan = CompiledPlanJson.parseExact(script.planJson());
-        plan.nodes().forEach(node -> node.withObjectProperty("configuration").remove(SinkMarker.FLINK_ONLY.key()));
+        plan.nodes().forEach(node -> node.withObjectProperty("configuration").remove(Match.STANDARD_SEMANTICS));
         return new NativeQuery(
                 script.withPlan(plan.toJson()),
                 query.collection(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.conformance.database.NativeQuery.Cut;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
+import io.millrace.planner.result.PlannedQuery;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlStatement;
 import java.time.LocalDateTime;
@@ -23,8 +24,8 @@ class RowPatternsTest {
     /** The column {@code n} of the events with the ids 0, 1 and so on, which are ten seconds apart. */
     private static final List<Integer> NUMBERS = List.of(5, 3, 1, 4, 6, 2, 7, 7);
 
-    private final SqlSession flink = session("flink");
-    private final SqlSession millrace = session("millrace");
+    private final SqlSession flink = session();
+    private final SqlSession millrace = session();
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
@@ -95,7 +96,7 @@ class RowPatternsTest {
     @Test
     void prevOfAnotherVariableOrOfNone() throws Exception {
         String unqualified = select("A.id AS a", "A", "A AS n < PREV(n)");
-        assertRows(plan(flink, unqualified), "");
+
         assertRows(plan(millrace, unqualified), "[1] [2] [5]");
         assertRows(plan(millrace, select("B.id AS b", "A B", "B AS B.n > PREV(A.n)")), "[3] [6]");
     }
@@ -129,13 +130,16 @@ class RowPatternsTest {
         }
     }
 
-    private static NativeQuery plan(SqlSession session, String sql) {
-        return NativeQuery.asStored(session.planQuery(statement(sql), false), InputTables.ALL);
+    private NativeQuery plan(SqlSession session, String sql) {
+        PlannedQuery query = session.planQuery(statement(sql), false);
+        return session.equals(flink)
+                ? NativeQuery.withFlinksPatterns(query, InputTables.ALL)
+                : new NativeQuery(query, InputTables.ALL);
     }
 
-    private static SqlSession session(String optimizer) {
+    private static SqlSession session() {
         SqlSession session = new SqlSession(PlannerOptions.defaults());
-        session.execute(statement("SET 'millrace.optimizer' = '" + optimizer + "'"));
+
         session.execute(statement(InputTables.EVENTS.planned()));
         return session;
     }

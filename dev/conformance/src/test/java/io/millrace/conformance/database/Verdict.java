@@ -17,7 +17,7 @@ record Verdict(Kind kind, String detail, List<String> expected, List<String> act
         /** The planner refuses the query. */
         REFUSED,
         /** A node or function is not native. */
-        ON_FLINK,
+        UNSUPPORTED,
         /** The database refuses the query. */
         NOT_ANSWERED,
         /** The engine gives another table than the database, or fails. */

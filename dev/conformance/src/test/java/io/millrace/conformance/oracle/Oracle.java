@@ -29,7 +29,7 @@ final class Oracle implements AutoCloseable {
         try {
             FlinkOracle.Planned planned = flink.plan(program);
             Verdict coverage = compare(program, planned, List.of(), List.of());
-            if (coverage.kind() == Verdict.Kind.ON_FLINK) {
+            if (coverage.kind() == Verdict.Kind.UNSUPPORTED) {
                 return coverage;
             }
             if (keepsRows(program, planned)) {
@@ -59,7 +59,7 @@ final class Oracle implements AutoCloseable {
         try {
             compile(planned, new EngineRun.Tables(program));
         } catch (NotNativeException e) {
-            return new Verdict(Verdict.Kind.ON_FLINK, String.valueOf(e.getMessage()), expected);
+            return new Verdict(Verdict.Kind.UNSUPPORTED, String.valueOf(e.getMessage()), expected);
         } catch (RuntimeException | LinkageError e) {
             return new Verdict(Verdict.Kind.WRONG, "does not compile: " + Failures.stack(e), expected);
         }

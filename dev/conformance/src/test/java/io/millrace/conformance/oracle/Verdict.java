@@ -15,7 +15,7 @@ record Verdict(Kind kind, String detail, List<String> expected) {
         /** Flink refuses the program or fails on it. */
         INVALID,
         /** A node or function is not native. */
-        ON_FLINK,
+        UNSUPPORTED,
         /** The engine gives another table, or fails. */
         WRONG
     }

@@ -34,7 +34,7 @@ final class ClusterEditor {
     private final JobHandover handover;
     private final Deployments folder;
     private final JobPlace place;
-    private final FlinkDeployer.Wishes wishes;
+    private final Wishes wishes;
     private final Consumer<String> notices;
     private final BooleanSupplier isWanted;
 
@@ -43,7 +43,7 @@ final class ClusterEditor {
             JobFiles files,
             JobHandover handover,
             JobPlace place,
-            FlinkDeployer.Wishes wishes,
+            Wishes wishes,
             Consumer<String> notices,
             BooleanSupplier isWanted) {
         this.files = files;

@@ -8,13 +8,10 @@ import io.millrace.base.Json;
 import io.millrace.connect.Connector;
 import io.millrace.connect.ConnectorRegistry;
 import io.millrace.connect.file.FileLocation;
-import io.millrace.connect.flink.ConnectorTableFactory;
 import io.millrace.connect.format.Format;
-import io.millrace.connect.kafka.ServedTableFactory;
 import io.millrace.data.Batch;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.flink.job.JobJar;
-import io.millrace.flink.job.TrackedTableFactory;
 import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.postgres.Kernel;
@@ -50,7 +47,6 @@ final class ClusterJar {
     private final ClassLoader userClasses;
     private final JobJar jar;
     private final Set<String> formats = new HashSet<>();
-    private boolean hasOurs;
 
     private ClusterJar(ClassLoader userClasses, JobJar jar) {
         this.userClasses = userClasses;
@@ -58,14 +54,6 @@ final class ClusterJar {
     }
 
     /** @param libraries what the cluster has, as far as it says so */
-    static JobJar of(PlannedScript script, ClassLoader userClasses, Collection<String> libraries) {
-        ClusterJar made = new ClusterJar(userClasses, new JobJar(script, userClasses, libraries));
-        made.add(script, made::add);
-        made.addOurFormats();
-        return made.jar;
-    }
-
-    /** The same for a job that runs the native engine. */
     static JobJar of(JobSpec spec, PipelineRuntime runtime, Collection<String> libraries) throws IOException {
         List<PlannedScript> scripts = Stream.concat(
                         spec.all().stream().map(JobSpec.Pipeline::script), spec.formers().values().stream())
@@ -81,7 +69,7 @@ final class ClusterJar {
         ClusterJar made = new ClusterJar(runtime.userClasses(), jar);
         ConnectorRegistry connectors = runtime.connectors();
         scripts.forEach(script -> made.add(script, options -> made.addNative(options, connectors)));
-        made.hasOurs = true;
+
         made.addOurFormats();
         return jar;
     }
@@ -124,7 +112,7 @@ final class ClusterJar {
     private void add(Map<String, String> options) {
         String connector = options.getOrDefault("connector", "");
         add(DynamicTableSourceFactory.class, connector);
-        add(DynamicTableSourceFactory.class, options.getOrDefault(TrackedTableFactory.CONNECTOR, connector));
+
         add(DynamicTableSinkFactory.class, connector);
         addFormats(options);
     }
@@ -142,7 +130,7 @@ final class ClusterJar {
     private void add(Class<? extends Factory> kind, String identifier) {
         try {
             Factory found = FactoryUtil.discoverFactory(userClasses, kind, identifier);
-            hasOurs |= found instanceof ConnectorTableFactory || found instanceof ServedTableFactory;
+
             jar.with(Factory.class, found.getClass());
         } catch (ValidationException e) {
             // Only read, or only written: the planner has seen to it that the rest is there.
@@ -151,9 +139,7 @@ final class ClusterJar {
 
     /** Our connectors use our formats. JSON is what they take if nothing else is said. */
     private void addOurFormats() {
-        if (!hasOurs) {
-            return;
-        }
+
         formats.add("json");
         for (Format format : ServiceLoader.load(Format.class, userClasses)) {
             if (formats.contains(format.identifier())) {

@@ -1,19 +1,16 @@
 package io.millrace.app.deploy;
 
-import io.millrace.app.flink.KafkaScan;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.job.StatusLog;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.ServedOptions;
-import io.millrace.connect.kafka.TopicPosition;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.flink.cluster.SessionCluster;
-import io.millrace.flink.job.TrackedTableFactory;
 import io.millrace.planner.result.PlannedTable;
 import java.io.FileNotFoundException;
 import java.nio.charset.StandardCharsets;
@@ -24,8 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import org.apache.flink.configuration.CheckpointingOptions;
@@ -33,7 +28,7 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops a pipeline on its cluster. What is done is written down step by step, so that whoever comes next, after a crash too,
+ * Starts and stops a job on its cluster. What is done is written down step by step, so that whoever comes next, after a crash too,
  * goes on from what is true.
  */
 final class ClusterPipeline {
@@ -73,7 +68,7 @@ final class ClusterPipeline {
         String place = now.savepoint();
         if (!now.isStopped()) {
             String state = stateOfJob();
-            if (state == null && now.engine() != null && startFromLostJob()) {
+            if (state == null && startFromLostJob()) {
                 return;
             }
             if (state != null && !state.equals("FAILED") && !state.equals("CANCELED")) {
@@ -86,13 +81,12 @@ final class ClusterPipeline {
         submit();
     }
 
-    /** A job of the native engine cannot repeat what it has delivered, so it needs the savepoint of a stop that was interrupted. */
+    /** A job cannot repeat what it has delivered, so it needs the savepoint of a stop that was interrupted. */
     private void noteUnrecordedStop() {
-        if (now.engine() != null && !now.isStopped() && stateOfJob() == null) {
+        if (!now.isStopped() && stateOfJob() == null) {
             noteUnrecordedRestart();
         }
-        if (now.engine() != null
-                && !now.isStopped()
+        if (!now.isStopped()
                 && stateOfJob() != null
                 && cluster.hasFinished(now.jobId())
                 && !lastStatus()
@@ -230,7 +224,7 @@ final class ClusterPipeline {
 
     /** An export job that is left keeps its slots, and fences the sinks' next writer when it starts. */
     void endExport() {
-        if (now.engine() == null || !now.isStopped() || now.awaitsFirstJob()) {
+        if (!now.isStopped() || now.awaitsFirstJob()) {
             return;
         }
         try {
@@ -255,17 +249,11 @@ final class ClusterPipeline {
     private void send(Map<String, String> overrides) {
         Map<String, String> options = new HashMap<>();
         options.put("pipeline.name", now.name());
-        if (now.engine() != null) {
-            options.put(JobStart.OPTION, now.start().toOption());
-        }
+        options.put(JobStart.OPTION, now.start().toOption());
         options.putAll(overrides);
         if (now.parallelism() != null) {
             options.put("parallelism.default", now.parallelism().toString());
         }
-        options.put(TrackedTableFactory.RUN, now.progress().run());
-        now.progress()
-                .positions()
-                .forEach((group, position) -> options.put(TrackedTableFactory.START + group, position.asOption()));
         Steps.done("job recorded");
         try {
             cluster.start(folder.jar(now.jar()), new FlinkCluster.Start(now.jobId(), now.savepoint(), options));
@@ -310,10 +298,8 @@ final class ClusterPipeline {
         String savepoint;
         List<FlinkCluster.JobException> overcome = List.of();
         try {
-            if (hasEnded || now.engine() != null) {
-                awaitRunning(); // an interrupted move may just have submitted it
-                overcome = cluster.exceptions(now.jobId());
-            }
+            awaitRunning(); // an interrupted move may just have submitted it
+            overcome = cluster.exceptions(now.jobId());
             savepoint = withSavepoint.apply(now.jobId(), now.savepoints());
             Steps.done("job stopped");
         } catch (MillraceException e) {
@@ -321,16 +307,15 @@ final class ClusterPipeline {
             if (now.isStopped()) {
                 return;
             }
-            // A job of the native engine may complete a checkpoint between two failures.
-            boolean hasFailedAgain = now.engine() != null && !overcome.containsAll(cluster.exceptions(now.jobId()));
+            // A job may complete a checkpoint between two failures.
+            boolean hasFailedAgain = !overcome.containsAll(cluster.exceptions(now.jobId()));
             if (!hasFailedAgain && !cluster.isFailing(now.jobId())) {
                 throw e;
             }
             stopAtCheckpoint(needsState);
             return;
         }
-        become(now.stopped(savepoint).with(now.progress().with(Map.of())));
-        become(now.with(now.progress().with(positionsAt(savepoint))));
+        become(now.stopped(savepoint));
     }
 
     void stopAtCheckpoint(boolean needsState) {
@@ -346,44 +331,7 @@ final class ClusterPipeline {
         }
         String checkpoint = cluster.stopAtCheckpoint(now.jobId());
         // Without a checkpoint it has committed nothing, and continues from where it started.
-        become(
-                checkpoint == null || !isRetained
-                        ? now.stopped(now.savepoint())
-                        : now.stopped(checkpoint).with(now.progress().with(Map.of())));
-    }
-
-    /** Read at once, since the broker lets the offsets of a group expire. Empty unless another engine could continue from them. */
-    private Map<String, TopicPosition> positionsAt(String savepoint) {
-        String run = now.progress().run();
-        OptionalLong checkpoint = !run.isEmpty() && now.engine() == null && KafkaScan.canContinue(folder.plan(now))
-                ? cluster.savepointNumber(now.jobId(), savepoint)
-                : OptionalLong.empty();
-        Map<String, TopicPosition> positions = new TreeMap<>();
-        checkpoint.ifPresent(number -> folder.scans(now)
-                .forEach(scan -> scan.ask(topics -> topics.atCheckpoint(number, scan.group(), run))
-                        .ifPresent(position -> positions.put(scan.group(), position))));
-        return positions;
-    }
-
-    /** Runs another version, from the present state or from nothing; if that does not start, this one again. */
-    void replace(Deployment next) {
-        Deployment before = now;
-        become(next.stopped(next.savepoint()));
-        try {
-            submit();
-            awaitRunning();
-        } catch (MillraceException e) {
-            abandon();
-            become(before);
-            submit();
-            throw new MillraceException(
-                    e.code(),
-                    "The new version of " + now.name() + " does not start, and the previous one keeps running: "
-                            + e.getMessage(),
-                    e.hint(),
-                    e);
-        }
-        folder.removeJars(now.name(), now.jar());
+        become(checkpoint == null || !isRetained ? now.stopped(now.savepoint()) : now.stopped(checkpoint));
     }
 
     void abandon() {
@@ -403,9 +351,7 @@ final class ClusterPipeline {
 
     /** Deletes what a run that has ended for good has left at its broker, and the state from which it was to start. */
     static void deleteLog(Deployments folder, Deployment ended) {
-        if (ended.engine() == null) {
-            return;
-        }
+
         TransferFolder.deleteImport(ended, folder.site().cluster(ended.address()));
         try (StatusLog log = folder.statusLog(ended)) {
             log.delete();

@@ -85,11 +85,7 @@ public final class DeployClient {
      * @param cluster null to take them back
      */
     public void run(
-            JobOperation operation,
-            JobDeployer deployer,
-            @Nullable URI cluster,
-            FlinkDeployer.Wishes wishes,
-            AuditEntry audit)
+            JobOperation operation, JobDeployer deployer, @Nullable URI cluster, Wishes wishes, AuditEntry audit)
             throws Exception {
         DeployRequest request = new DeployRequest(
                 UUID.randomUUID().toString(),

@@ -25,7 +25,7 @@ record DeployRequest(
         Set<String> files,
         List<String> runFolders,
         @Nullable URI cluster,
-        FlinkDeployer.Wishes wishes,
+        Wishes wishes,
         @Nullable String digest,
         String settings,
         Consent consent,
@@ -50,9 +50,7 @@ record DeployRequest(
         } else {
             String broker = target.addresses().log();
             deployer.deploy(
-                    cluster,
-                    new FlinkDeployer.Wishes(broker, wishes.savepoints(), wishes.parallelism(), wishes.isAnew()),
-                    isWanted);
+                    cluster, new Wishes(broker, wishes.savepoints(), wishes.parallelism(), wishes.isAnew()), isWanted);
         }
         AuditSpool.of(target.project()).add(audit);
     }

@@ -11,7 +11,6 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
-import io.millrace.flink.cluster.JobView;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
@@ -30,8 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,9 +48,9 @@ public final class DeployedPipelines extends RecordedPipelines {
     private final Liveness.Watch liveness = new Liveness.Watch("watches deployed pipelines");
     private final Path project;
     private final Deployments folder;
-    private final CatchUpWatch catchUps;
+
     private final ScheduledExecutorService timer;
-    private final Map<String, JobView> jobs = new ConcurrentHashMap<>();
+
     private volatile List<PipelineStatus> newest = List.of();
 
     /** By deployment, and the same by pipeline. */
@@ -71,7 +70,7 @@ public final class DeployedPipelines extends RecordedPipelines {
         super(folder, all -> all);
         this.project = project;
         this.folder = folder;
-        this.catchUps = new CatchUpWatch(folder);
+
         this.timer = timer;
     }
 
@@ -109,19 +108,10 @@ public final class DeployedPipelines extends RecordedPipelines {
         try {
             endInterruptedOperation();
             Optional.ofNullable(follower).ifPresent(JobFollower::look);
-            newest = folder.all().stream()
-                    .flatMap(each -> each.engine() == null ? Stream.of(look(each)) : lookAtJob(each).stream())
-                    .toList();
+            newest = statuses(folder, this::lookAtJob);
         } catch (RuntimeException e) {
             // A file that is just being replaced, or an unexpected answer of a cluster; the next look tries again.
         }
-    }
-
-    private PipelineStatus look(Deployment deployment) {
-        DeployedStatus.Observation seen = DeployedStatus.observe(deployment, System.currentTimeMillis());
-        catchUps.look(deployment, seen.job());
-        jobs.compute(deployment.name(), (name, before) -> seen.job());
-        return seen.status().catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
     }
 
     private List<PipelineStatus> lookAtJob(Deployment deployment) {
@@ -130,7 +120,7 @@ public final class DeployedPipelines extends RecordedPipelines {
         PipelineStatus job = (link == null
                         ? DeployedStatus.of(deployment, nowMillis)
                         : DeployedStatus.ofLinked(project, deployment, link, nowMillis))
-                .catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
+                .catchingUp(folder.isCatchingUp(deployment));
         return link != null && link.isOf(deployment)
                 ? link.statuses(deployment, job)
                 : HostedStatuses.plain(
@@ -140,9 +130,7 @@ public final class DeployedPipelines extends RecordedPipelines {
     @Override
     public synchronized void link(Server server) {
         Map<String, Deployment> wanted = new HashMap<>();
-        folder.all().stream()
-                .filter(each -> each.engine() != null && !isClosed)
-                .forEach(each -> wanted.put(each.name(), each));
+        folder.all().stream().filter(each -> !isClosed).forEach(each -> wanted.put(each.name(), each));
         unlink(name -> !wanted.containsKey(name)
                 || !Objects.requireNonNull(links.get(name)).isOf(wanted.get(name)));
         wanted.forEach((name, deployment) -> {
@@ -218,11 +206,6 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     @Override
-    public BooleanSupplier presentInputRead(String name) {
-        return catchUps.presentInputRead(name, () -> jobs.get(name));
-    }
-
-    @Override
     public Runnable acknowledgement() {
         List<Deployment> seen = folder.all();
         return () -> {
@@ -246,7 +229,8 @@ public final class DeployedPipelines extends RecordedPipelines {
 
     /** Whether a folder has any. */
     public static boolean areIn(Path folder) {
-        return !new Deployments(folder).all().isEmpty();
+        Deployments records = new Deployments(folder);
+        return !records.all().isEmpty() || !records.flinkSqlJobs().isEmpty();
     }
 
     /** What has gone wrong on clusters, oldest first; nothing of those that do not answer. */
@@ -273,20 +257,20 @@ public final class DeployedPipelines extends RecordedPipelines {
 
     /** Asks the clusters once. */
     public static List<PipelineStatus> now(Path folder) {
-        return now(new Deployments(folder));
+        Deployments records = new Deployments(folder);
+        return statuses(records, deployment -> now(records, deployment));
     }
 
-    private static List<PipelineStatus> now(Deployments folder) {
-        return folder.all().stream()
-                .flatMap(deployment -> now(folder, deployment).stream())
+    private static List<PipelineStatus> statuses(Deployments folder, Function<Deployment, List<PipelineStatus>> ofJob) {
+        return Stream.concat(
+                        folder.all().stream().flatMap(job -> ofJob.apply(job).stream()),
+                        folder.flinkSqlJobs().stream().map(DeployedStatus::of))
                 .toList();
     }
 
     private static List<PipelineStatus> now(Deployments folder, Deployment deployment) {
         PipelineStatus job = DeployedStatus.of(deployment, System.currentTimeMillis());
-        if (deployment.engine() == null) {
-            return List.of(job);
-        }
+
         JobSpec spec = folder.spec(deployment);
         System.setProperty(DefaultBroker.PROPERTY, spec.broker());
         try (UserLibraries libraries = UserLibraries.load();
@@ -322,8 +306,9 @@ public final class DeployedPipelines extends RecordedPipelines {
         List<PipelineStatus> last = newest;
         Set<String> names = last.isEmpty()
                 ? Set.of()
-                : folder.readable().stream()
-                        .flatMap(each -> each.pipelines().stream())
+                : Stream.concat(
+                                folder.readable().stream().flatMap(each -> each.pipelines().stream()),
+                                folder.flinkSqlJobs().stream().map(FlinkSqlJob::name))
                         .collect(Collectors.toSet());
         return last.stream().filter(status -> names.contains(status.name())).toList();
     }
@@ -397,11 +382,9 @@ public final class DeployedPipelines extends RecordedPipelines {
             pipeline.awaitRunning();
         }
         PipelineStatus job = DeployedStatus.of(pipeline.now(), System.currentTimeMillis());
-        return deployment.engine() == null
-                ? job
-                : HostedStatuses.plain(deployment, job).stream()
-                        .filter(each -> each.name().equals(name))
-                        .findFirst()
-                        .orElse(job);
+        return HostedStatuses.plain(deployment, job).stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElse(job);
     }
 }

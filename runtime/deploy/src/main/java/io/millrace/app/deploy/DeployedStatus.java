@@ -1,15 +1,12 @@
 package io.millrace.app.deploy;
 
 import io.millrace.data.MillraceException;
-import io.millrace.flink.OperatorRecords;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.flink.cluster.JobView;
-import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.pipeline.PipelineStatus.State;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +15,8 @@ final class DeployedStatus {
     private DeployedStatus() {}
 
     /** @param job null if the cluster was not asked, did not answer, or does not know the job */
-    record Observation(PipelineStatus status, @Nullable JobView job) {}
+    private record Observation(
+            PipelineStatus status, @Nullable JobView job) {}
 
     /** Asks the cluster. Never throws: a cluster that does not answer is what is wrong with the pipeline. */
     static PipelineStatus of(Deployment deployment, long nowMillis) {
@@ -56,7 +54,7 @@ final class DeployedStatus {
     }
 
     /** Like {@link #of(Deployment, long)}, with the cluster's answer. */
-    static Observation observe(Deployment deployment, long nowMillis) {
+    private static Observation observe(Deployment deployment, long nowMillis) {
         if (deployment.awaitsFirstJob()) {
             return withoutJob(deployment, State.STARTING, null);
         } else if (deployment.isStopped()) {
@@ -85,12 +83,7 @@ final class DeployedStatus {
                                     "The cluster at " + deployment.cluster() + " does not know the job any more",
                                     "It was restarted without high availability. 'millrace start "
                                             + deployment.pipelines().get(0)
-                                            + (deployment.engine() != null
-                                                    ? "' resumes from its last checkpoint."
-                                                    : "' resumes from the last savepoint"
-                                                            + (deployment.savepoint() == null
-                                                                    ? "; there is none, so it starts from scratch."
-                                                                    : ".")),
+                                            + "' resumes from its last checkpoint.",
                                     nowMillis,
                                     null))
                     : withoutJob(
@@ -125,44 +118,20 @@ final class DeployedStatus {
     }
 
     private static PipelineStatus of(Deployment deployment, JobView job) {
-        List<PipelineStatus.Node> nodes = new ArrayList<>();
-        long alerts = 0;
-        for (OperatorRecords operator : job.operators()) {
-            PipelineStatus.Kind kind = operator.isSource()
-                    ? PipelineStatus.Kind.SOURCE
-                    : operator.isSink() ? PipelineStatus.Kind.SINK : PipelineStatus.Kind.OPERATOR;
-            nodes.add(new PipelineStatus.Node(
-                    operator.name(),
-                    operator.name(),
-                    kind,
-                    false,
-                    operator.recordsIn(),
-                    operator.recordsOut(),
-                    0,
-                    0,
-                    0));
-            if (operator.isSink() && deployment.tables().stream().anyMatch(table -> isAlert(table, operator))) {
-                alerts += operator.recordsIn();
-            }
-        }
-        List<PipelineStatus.Split> sources = job.pending().stream()
-                .map(pending ->
-                        new PipelineStatus.Split(pending.source(), pending.source(), "all", pending.events(), null, 0))
-                .toList();
         PipelineStatus status = new PipelineStatus(
                 deployment.name(),
                 PipelineStatus.Engine.FLINK,
                 State.RUNNING,
                 note(deployment),
                 job.durationMillis(),
-                nodes,
                 List.of(),
-                sources,
+                List.of(),
+                List.of(),
                 null,
                 null,
                 job.checkpoints(),
-                job.deadLetters(),
-                alerts);
+                0,
+                0);
         JobView.Checkpoint newest = job.checkpoint();
         return (newest == null
                         ? status
@@ -170,10 +139,6 @@ final class DeployedStatus {
                                 job.checkpoints(),
                                 new PipelineStatus.Snapshot(newest.atMillis(), newest.bytes(), newest.tookMillis())))
                 .restarted(job.restarts());
-    }
-
-    private static boolean isAlert(PlannedTable table, OperatorRecords operator) {
-        return table.raisesAlerts() && operator.name().contains(table.name());
     }
 
     private static String note(Deployment deployment) {
@@ -189,21 +154,29 @@ final class DeployedStatus {
         return "Runs on the Flink cluster at " + deployment.cluster() + ", job " + deployment.jobId() + ".";
     }
 
+    static PipelineStatus of(FlinkSqlJob job) {
+        return bare(job.name(), null, State.FAILED, job.problem(System.currentTimeMillis()));
+    }
+
     private static Observation withoutJob(Deployment deployment, State state, @Nullable Problem problem) {
-        PipelineStatus status = new PipelineStatus(
-                deployment.name(),
-                PipelineStatus.Engine.FLINK,
-                state,
-                note(deployment),
-                0,
-                List.of(),
-                List.of(),
-                List.of(),
-                null,
-                null,
-                0,
-                0,
-                0);
-        return new Observation(status.with(state, problem), null);
+        return new Observation(bare(deployment.name(), note(deployment), state, problem), null);
+    }
+
+    private static PipelineStatus bare(String name, @Nullable String note, State state, @Nullable Problem problem) {
+        return new PipelineStatus(
+                        name,
+                        PipelineStatus.Engine.FLINK,
+                        state,
+                        note,
+                        0,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        null,
+                        null,
+                        0,
+                        0,
+                        0)
+                .with(state, problem);
     }
 }

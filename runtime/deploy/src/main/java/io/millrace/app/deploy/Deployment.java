@@ -1,18 +1,22 @@
 package io.millrace.app.deploy;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.app.job.JobStart;
+import io.millrace.app.pipeline.PipelineAlerts;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import java.net.URI;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pipeline that runs on a Flink cluster, as its folder remembers it.
+ * A job on a Flink cluster, as the project records it.
  *
  * @param cluster the address of its page and REST API, or {@link OperatorJob#PLACE}
  * @param jobId Flink's id of the job that runs, or did last
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param parallelism of the whole job; null: the cluster's
  * @param tables the served ones, with the options that say where they are
  * @param origin what was known when it was deployed
- * @param engine null if it runs as Flink SQL
+ *
  */
 record Deployment(
         String name,
@@ -37,40 +41,54 @@ record Deployment(
         List<PlannedTable> tables,
         Origin origin,
         Progress progress,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Engine engine) {
+        Engine engine) {
+    private static final List<String> PLACE_OPTIONS =
+            List.of("connector", "topic", "alert", "properties.bootstrap.servers");
     private static final String NO_JOB_YET = "none";
 
     /** A valid id, which no cluster knows. */
     private static final String UNSUBMITTED = "0".repeat(32);
 
-    /** Earlier releases stored neither origin nor progress. */
     Deployment {
-        origin = origin == null ? Origin.UNKNOWN : origin;
-        progress = progress == null ? Progress.UNKNOWN : progress;
+        origin = origin == null ? new Origin(null, null) : origin;
+    }
+
+    /** The served tables of a script as a record has them, without options that may be secret. */
+    static List<PlannedTable> servedTables(PlannedScript script, String bootstrapServers) {
+        return script.tables().stream()
+                .filter(table -> table.isServed() && table.isSink())
+                .map(table -> {
+                    Map<String, String> options = new HashMap<>(table.options());
+                    options.keySet().removeIf(key -> !PLACE_OPTIONS.contains(key) && !PipelineAlerts.isOption(key));
+                    options.putIfAbsent("properties.bootstrap.servers", bootstrapServers);
+                    return new PlannedTable(
+                            table.identifier(),
+                            table.name(),
+                            table.isView(),
+                            table.columns(),
+                            table.primaryKey(),
+                            options,
+                            table.isSource(),
+                            true);
+                })
+                .toList();
     }
 
     /**
      * What {@code millrace deploy} knew.
      *
      * @param broker the value of <code>${BROKER}</code>
-     * @param localPipelines the file's pipelines that had state in {@code millrace up}, which the job has made stale
-     * @param accepted the weaker guarantees that the user has accepted
-     * @param boundedTables the sources that end
-     * @param registry the value of <code>${REGISTRY}</code>; null for Flink SQL, and in the records of earlier releases
+     * @param registry the value of <code>${REGISTRY}</code>; null in the records of earlier releases
      */
+    @JsonIgnoreProperties({"localPipelines", "accepted", "boundedTables"})
     record Origin(
             @Nullable String broker,
-            List<String> localPipelines,
-            List<String> accepted,
-            List<String> boundedTables,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String registry) {
-        static final Origin UNKNOWN = new Origin(null, List.of(), List.of(), List.of(), null);
-    }
+            String registry) {}
 
     /**
-     * What a job that runs the native engine has besides; its jar has a {@link JobSpec}.
+     * What the job runs; its jar has a {@link JobSpec}.
      *
      * @param files named as for {@link io.millrace.server.project.RemotePipelines#hasFile}
      * @param start null until the state that it takes over has been uploaded
@@ -114,58 +132,61 @@ record Deployment(
 
     @Nullable
     Operator operator() {
-        return engine == null ? null : engine.operator();
+        return engine.operator();
     }
 
     Deployment with(Operator newOperator) {
-        Engine own = Objects.requireNonNull(engine);
         return with(new Engine(
-                own.files(),
-                own.pipelines(),
-                own.start(),
+                engine.files(),
+                engine.pipelines(),
+                engine.start(),
                 newOperator,
-                own.carriesState(),
-                own.local(),
-                own.previous()));
+                engine.carriesState(),
+                engine.local(),
+                engine.previous()));
     }
 
     /** The same job for other files, some of whose pipelines run in {@code millrace up}. */
     Deployment editing(Collection<String> files, Collection<String> local) {
-        Engine own = Objects.requireNonNull(engine);
         return with(new Engine(
                 List.copyOf(files),
-                own.pipelines(),
-                own.start(),
-                own.operator(),
-                own.carriesState(),
+                engine.pipelines(),
+                engine.start(),
+                engine.operator(),
+                engine.carriesState(),
                 List.copyOf(local),
-                own.previous()));
+                engine.previous()));
     }
 
     Deployment replacing(@Nullable Deployment previous) {
-        Engine own = Objects.requireNonNull(engine);
         return with(new Engine(
-                own.files(), own.pipelines(), own.start(), own.operator(), own.carriesState(), own.local(), previous));
+                engine.files(),
+                engine.pipelines(),
+                engine.start(),
+                engine.operator(),
+                engine.carriesState(),
+                engine.local(),
+                previous));
     }
 
     /** Stopped, and ready to be submitted for the first time. */
     Deployment startingFrom(JobStart start) {
-        return with(Objects.requireNonNull(engine).with(start)).with(UNSUBMITTED, true, null, progress);
+        return with(engine.with(start)).with(UNSUBMITTED, true, null, progress);
     }
 
     @Nullable
     Deployment previous() {
-        return engine == null ? null : engine.previous();
+        return engine.previous();
     }
 
     boolean carriesState() {
-        return engine != null && engine.carriesState();
+        return engine.carriesState();
     }
 
-    /** Whether it runs the native engine, on a cluster that Millrace controls. */
+    /** Whether it runs on a cluster that Millrace controls. */
     @JsonIgnore
     boolean isOnSessionCluster() {
-        return engine != null && engine.operator() == null;
+        return engine.operator() == null;
     }
 
     /** The same before its first job: the file is being taken from {@code millrace up}, or {@code deploy} was interrupted then. */
@@ -186,7 +207,7 @@ record Deployment(
     }
 
     Deployment started(String newJobId) {
-        return with(newJobId, false, savepoint, savepoint == null ? progress : progress.with(Map.of()));
+        return with(newJobId, false, savepoint, progress);
     }
 
     Deployment goingOnAt(@Nullable String newSavepoint) {
@@ -211,6 +232,22 @@ record Deployment(
                 tables,
                 origin,
                 newProgress,
+                engine);
+    }
+
+    Deployment withJar(String newJar) {
+        return new Deployment(
+                name,
+                cluster,
+                jobId,
+                newJar,
+                isStopped,
+                savepoint,
+                savepoints,
+                parallelism,
+                tables,
+                origin,
+                progress,
                 engine);
     }
 
@@ -252,20 +289,20 @@ record Deployment(
     }
 
     List<String> files() {
-        return engine == null ? List.of(name) : engine.files();
+        return engine.files();
     }
 
     List<String> pipelines() {
-        return engine == null ? List.of(name) : engine.pipelines();
+        return engine.pipelines();
     }
 
     /** See {@link Engine}. */
     List<String> local() {
-        return engine == null ? List.of() : engine.local();
+        return engine.local();
     }
 
-    /** Of a job that runs the native engine, and has been started. */
+    /** Of a job that has been started. */
     JobStart start() {
-        return Objects.requireNonNull(Objects.requireNonNull(engine).start());
+        return Objects.requireNonNull(engine.start());
     }
 }

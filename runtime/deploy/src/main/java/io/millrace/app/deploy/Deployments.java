@@ -1,7 +1,6 @@
 package io.millrace.app.deploy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.app.flink.KafkaScan;
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.job.KafkaJobLog;
@@ -44,16 +43,18 @@ final class Deployments {
     private final Path project;
     private final JobSite site;
     private final Path folder;
-    private final Map<String, Scans> scansByName = new ConcurrentHashMap<>();
+
     private final Map<String, Spec> specsByName = new ConcurrentHashMap<>();
     private final Map<Path, Parsed> parsed = new ConcurrentHashMap<>();
 
-    /** Another plan comes in a jar with another name. */
-    private record Scans(String jar, List<KafkaScan> scans) {}
-
+    /** Another spec comes in a jar with another name. */
     private record Spec(String jar, JobSpec spec) {}
 
-    private record Parsed(String json, Deployment deployment) {}
+    /** One of the two is null. */
+    private record Parsed(
+            String json,
+            @Nullable Deployment deployment,
+            @Nullable FlinkSqlJob flinkSql) {}
 
     /** What {@code millrace up} has seen of a deployment. Each is a file with the {@link Progress#run} for which it holds, unless it says otherwise. */
     enum Mark {
@@ -100,7 +101,7 @@ final class Deployments {
                 .or(() -> all.stream().filter(each -> each.name().equals(name)).findFirst());
     }
 
-    /** What a job that runs the native engine computes. */
+    /** What a job computes. */
     JobSpec spec(Deployment deployment) {
         Spec known = specsByName.get(deployment.name());
         if (known == null || !known.jar().equals(deployment.jar())) {
@@ -163,56 +164,40 @@ final class Deployments {
         return name + "." + mark.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The plan that the cluster was sent. */
-    String plan(Deployment deployment) {
-        Path jar = jar(deployment.jar());
-        try {
-            return JobJar.planOf(jar);
-        } catch (IOException e) {
-            throw cannotBe("read", jar, e);
-        }
-    }
-
-    List<KafkaScan> scans(Deployment deployment) {
-        if (deployment.engine() != null) {
-            return List.of();
-        }
-        Scans known = scansByName.get(deployment.name());
-        if (known == null || !known.jar().equals(deployment.jar())) {
-            known = new Scans(deployment.jar(), List.copyOf(KafkaScan.allIn(plan(deployment), deployment.name())));
-            scansByName.put(deployment.name(), known);
-        }
-        return known.scans();
-    }
-
     /** The same deployment for a job that computes its tables from the beginning. */
     Deployment fromScratch(Deployment deployment) {
-        Progress progress =
-                Progress.fromScratch(scans(deployment), deployment.origin().boundedTables(), deployment.tables());
-        Deployment.Engine engine = deployment.engine();
-        return engine == null
-                ? deployment.with(progress)
-                : deployment
-                        .with(progress)
-                        .with(engine.with(JobStart.fromScratch(
-                                progress.run(),
-                                spec(deployment).allNames(),
-                                spec(deployment).maxParallelism(deployment.parallelism()))));
+        Progress progress = deployment.tables().isEmpty()
+                ? Progress.newRun()
+                : Progress.newRun().replacingAll();
+        JobSpec spec = spec(deployment);
+        JobStart start =
+                JobStart.fromScratch(progress.run(), spec.allNames(), spec.maxParallelism(deployment.parallelism()));
+        return deployment.with(progress).with(deployment.engine().with(start));
+    }
+
+    boolean isCatchingUp(Deployment deployment) {
+        return deployment.progress().catchUp() != null && !has(deployment, Mark.CAUGHT_UP);
     }
 
     List<Deployment> all() {
-        return all(this::read);
+        return all(file -> read(file).map(Parsed::deployment));
     }
 
     /** For decisions that a damaged record must not hold up. It counts as it was when it was last read, if it was. */
     List<Deployment> readable() {
-        return all(file -> {
-            try {
-                return read(file);
-            } catch (MillraceException e) {
-                return Optional.ofNullable(parsed.get(file)).map(Parsed::deployment);
-            }
-        });
+        return all(file -> lastRead(file).map(Parsed::deployment));
+    }
+
+    List<FlinkSqlJob> flinkSqlJobs() {
+        return all(file -> lastRead(file).map(Parsed::flinkSql));
+    }
+
+    private Optional<Parsed> lastRead(Path file) {
+        try {
+            return read(file);
+        } catch (MillraceException e) {
+            return Optional.ofNullable(parsed.get(file));
+        }
     }
 
     boolean isDamaged(String name) {
@@ -224,11 +209,11 @@ final class Deployments {
         }
     }
 
-    private List<Deployment> all(Function<Path, Optional<Deployment>> reader) {
+    private <T> List<T> all(Function<Path, Optional<T>> reader) {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
-        List<Deployment> found = new ArrayList<>();
+        List<T> found = new ArrayList<>();
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.filter(each -> each.toString().endsWith(ENDING))
                     .sorted()
@@ -242,10 +227,10 @@ final class Deployments {
     }
 
     Optional<Deployment> find(String name) {
-        return read(file(name));
+        return read(file(name)).map(Parsed::deployment);
     }
 
-    private Optional<Deployment> read(Path file) {
+    private Optional<Parsed> read(Path file) {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -253,10 +238,12 @@ final class Deployments {
             String json = Files.readString(file);
             Parsed known = parsed.get(file);
             if (known == null || !known.json().equals(json)) {
-                known = new Parsed(json, JSON.readValue(json, Deployment.class));
+                known = JSON.readTree(json).has("engine")
+                        ? new Parsed(json, JSON.readValue(json, Deployment.class), null)
+                        : new Parsed(json, null, Json.lenientReader().readValue(json, FlinkSqlJob.class));
                 parsed.put(file, known);
             }
-            return Optional.of(known.deployment());
+            return Optional.of(known);
         } catch (NoSuchFileException e) {
             return Optional.empty(); // it has just been taken back
         } catch (IOException e) {

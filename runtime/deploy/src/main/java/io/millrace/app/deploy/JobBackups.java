@@ -68,10 +68,7 @@ public final class JobBackups implements JobStates {
         List<ClusterPipeline> jobs = new ArrayList<>();
         for (Deployment each : folder.all()) {
             if (!each.isOnSessionCluster()) {
-                throw refusal(
-                        each,
-                        "the state of a job " + (each.engine() == null ? "of Flink SQL" : "on Kubernetes")
-                                + " cannot be fetched");
+                throw refusal(each, "the state of a job on Kubernetes cannot be fetched");
             }
             jobs.add(new ClusterPipeline(folder, each));
         }

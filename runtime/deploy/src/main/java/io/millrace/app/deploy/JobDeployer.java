@@ -25,10 +25,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.flink.runtime.util.EnvironmentInformation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the pipelines of some files into one job that runs the native engine on a cluster, and back. The deployment's record says who
+ * Moves the pipelines of some files into one job on a cluster, and back. The deployment's record says who
  * owns them: it is written before {@code millrace up} lets go, and removed after the state is back. So an interrupted move can be repeated.
  *
  * <p>What {@link ClusterEditor} cannot apply of an edit is two such moves of only the pipelines that it changes. The others keep running meanwhile, and their state stays on the cluster.
@@ -94,6 +95,19 @@ public final class JobDeployer {
         return files.jobs().isEmpty() ? null : files.jobs().get(0).address();
     }
 
+    /** The cluster of a job of Flink SQL that has one of the files; null if there is none. */
+    public @Nullable URI formerPlace() {
+        return files.flinkSqlJobs().stream()
+                .findFirst()
+                .map(job -> URI.create(job.cluster()))
+                .orElse(null);
+    }
+
+    /** Cancels those jobs, if the user accepts the rebuild. */
+    public void retireFlinkSqlJobs() {
+        files.flinkSqlJobs().forEach(files::retire);
+    }
+
     /** Whether the job that has the files already is one of Flink's Kubernetes operator. */
     public boolean isOnKubernetes() {
         return !files.jobs().isEmpty() && files.jobs().get(0).operator() != null;
@@ -104,17 +118,19 @@ public final class JobDeployer {
         return Objects.requireNonNull(operator);
     }
 
-    /** Why the files cannot run in such a job on a cluster, as a clause; null if they can. */
-    public @Nullable String obstacle(URI address) {
-        return files.obstacle(() -> folder.site().cluster(address).describe().hosts());
+    /** Fails if the files cannot run in a job on a cluster, which is null for Kubernetes. */
+    public void requireDeployable(@Nullable URI address) {
+        files.requireDeployable(() -> address == null
+                ? OperatorDeployer.HOSTS
+                : folder.site().cluster(address).describe().hosts());
     }
 
     /**
-     * Starts the job, or changes the one that runs. There must be no {@link #obstacle}.
+     * Starts the job, or changes the one that runs. {@link #requireDeployable} has to precede it.
      *
      * @param isAwaited whether the command still runs. Without it, an edit goes on only while its files stay the same
      */
-    void deploy(URI address, FlinkDeployer.Wishes given, BooleanSupplier isAwaited) throws Exception {
+    void deploy(URI address, Wishes given, BooleanSupplier isAwaited) throws Exception {
         List<Deployment> running = files.started();
         Deployment edited = !given.isAnew()
                         && running.size() == 1
@@ -153,7 +169,7 @@ public final class JobDeployer {
     /** Deploys a marked job, if the files are still those for which the job was marked. With other files, the server decides again. */
     void follow(Deployment job, String digest, String broker) throws Exception {
         if (files.planner().digestOfFiles().equals(digest)) {
-            apply(job.address(), new FlinkDeployer.Wishes(broker, null, null, false), () -> isFollowed(job));
+            apply(job.address(), new Wishes(broker, null, null, false), () -> isFollowed(job));
             if (digest.equals(folder.text(job, Deployments.Mark.FOLLOWS))) {
                 folder.set(job, Deployments.Mark.FOLLOWS, null);
             }
@@ -185,7 +201,7 @@ public final class JobDeployer {
         ClusterPipeline job = new ClusterPipeline(folder, running);
         JobPlace place = JobPlace.of(
                 running.address(), folder.site().cluster(running.address()).describe());
-        FlinkDeployer.Wishes wishes = files.withEarlier(new FlinkDeployer.Wishes(broker, null, null, false));
+        Wishes wishes = files.withEarlier(new Wishes(broker, null, null, false));
         folder.set(running, Deployments.Mark.FOLLOWS, files.planner().digestOfFiles());
         Map<String, JobStart.Origin> carried = handover.fetchState(job, staying, Set.of());
         Deployment rest = shrink(job.now(), carried, scripts, some -> files.record(some, place, wishes));
@@ -215,8 +231,8 @@ public final class JobDeployer {
         return staying.isEmpty() ? "would have no pipeline left there" : null;
     }
 
-    private void apply(URI address, FlinkDeployer.Wishes given, BooleanSupplier isWanted) throws Exception {
-        FlinkDeployer.Wishes wishes = files.withEarlier(given);
+    private void apply(URI address, Wishes given, BooleanSupplier isWanted) throws Exception {
+        Wishes wishes = files.withEarlier(given);
         FlinkCluster.Description there = folder.site().cluster(address).describe();
         Map<String, PlannedScript> scripts = files.plan();
         check(address, there, wishes, scripts);
@@ -254,7 +270,7 @@ public final class JobDeployer {
             Map<String, PlannedScript> scripts,
             URI address,
             FlinkCluster.Description there,
-            FlinkDeployer.Wishes wishes,
+            Wishes wishes,
             BooleanSupplier isWanted)
             throws Exception {
         List<Deployment> running = files.started();
@@ -272,21 +288,45 @@ public final class JobDeployer {
         moveOut(next.replacing(rest.now().replacing(null)), false, carried);
     }
 
-    private void check(
-            URI address,
-            FlinkCluster.Description there,
-            FlinkDeployer.Wishes wishes,
-            Map<String, PlannedScript> scripts) {
-        FlinkDeployer.check(there, address, wishes);
+    private void check(URI address, FlinkCluster.Description there, Wishes wishes, Map<String, PlannedScript> scripts) {
+        checkCluster(there, address, wishes);
         files.check(address, there.hosts(), scripts, wishes.parallelism());
+    }
+
+    private static void checkCluster(FlinkCluster.Description there, URI address, Wishes wishes) {
+        String own = EnvironmentInformation.getVersion();
+        if (!release(there.version()).equals(release(own))) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "The cluster at " + address + " runs Flink " + there.version()
+                            + ", and this Millrace plans for Flink " + own,
+                    "Use a cluster of version " + release(own) + ".",
+                    null);
+        }
+        if (!there.takesJars()) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "The cluster at " + address + " does not accept job submissions",
+                    "Set web.submit.enable: true in its configuration.",
+                    null);
+        }
+        if (there.savepoints() == null && wishes.savepoints() == null) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "The cluster has no savepoint directory, which is needed to stop and resume a pipeline",
+                    "Specify one with --savepoints s3://bucket/savepoints, or set execution.checkpointing.savepoint-dir there.",
+                    null);
+        }
+    }
+
+    /** {@code 2.3} of {@code 2.3.0}. */
+    private static String release(String version) {
+        return version.replaceFirst("^(\\d+\\.\\d+).*$", "$1");
     }
 
     /** Lets a job go on whose SQL has not changed, unless it is to have other pipelines, more shards or writers, or another release of Millrace. */
     private boolean continues(
-            Deployment before,
-            Map<String, PlannedScript> scripts,
-            FlinkCluster.Description there,
-            FlinkDeployer.Wishes wishes)
+            Deployment before, Map<String, PlannedScript> scripts, FlinkCluster.Description there, Wishes wishes)
             throws IOException {
         if (!files.areAllIn(before, scripts)
                 || !folder.spec(before).candidates().isEmpty()

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The files that become one job of the native engine, and the steps of their move that are the same for every kind of cluster. */
+/** The files that become one job, and the steps of their move that are the same for every kind of cluster. */
 final class JobFiles {
     /** For an edit that the server neither applies nor prepares. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -67,8 +67,7 @@ final class JobFiles {
 
     private List<Deployment> findJobs() {
         return folder.all().stream()
-                .filter(each -> each.engine() != null
-                        && (givenFiles.isEmpty() || !Collections.disjoint(each.files(), givenFiles)))
+                .filter(each -> givenFiles.isEmpty() || !Collections.disjoint(each.files(), givenFiles))
                 .toList();
     }
 
@@ -134,17 +133,16 @@ final class JobFiles {
         return planner.plan(files());
     }
 
-    /** Why the files cannot run in such a job on a cluster, as a clause; null if they can. */
-    @Nullable
-    String obstacle(Supplier<List<String>> hosts) {
-        return planner.obstacle(givenFiles, files(), hosts);
+    /** @param hosts where the cluster's tasks run */
+    void requireDeployable(Supplier<List<String>> hosts) {
+        planner.requireDeployable(givenFiles, files(), hosts);
     }
 
-    FlinkDeployer.Wishes withEarlier(FlinkDeployer.Wishes wishes) {
+    Wishes withEarlier(Wishes wishes) {
         Deployment before = jobs.isEmpty() ? null : jobs.get(0);
         return before == null
                 ? wishes
-                : new FlinkDeployer.Wishes(
+                : new Wishes(
                         wishes.bootstrapServers(),
                         wishes.savepoints() == null ? before.savepoints() : wishes.savepoints(),
                         wishes.parallelism() == null ? before.parallelism() : wishes.parallelism(),
@@ -161,8 +159,7 @@ final class JobFiles {
             if (isInTheWay) {
                 throw new MillraceException(
                         ErrorCode.IN_USE,
-                        other.name() + " runs on " + other.cluster() + " already"
-                                + (other.engine() == null ? ", as Flink SQL" : ""),
+                        other.name() + " runs on " + other.cluster() + " already",
                         "Move it back first: millrace deploy " + other.files().get(0) + ".sql --to here",
                         null);
             }
@@ -216,6 +213,13 @@ final class JobFiles {
         }
     }
 
+    /** Whether neither a server nor a job nor any state is known for some pipelines. */
+    boolean haveNeverRun(Map<String, PlannedScript> scripts) {
+        return jobs.isEmpty()
+                && !folder.hasServer()
+                && scripts.keySet().stream().noneMatch(states::hasRun);
+    }
+
     /** Whether the job has to start without state: if there is none, or only {@code millrace up} could adapt it and does not run. */
     boolean confirmsRebuild(Map<String, PlannedScript> scripts, List<Deployment> running, boolean isEdited) {
         Set<String> deployed =
@@ -231,18 +235,46 @@ final class JobFiles {
         } else {
             harms.addAll(planner.filledTables(servedTables(scripts.values())));
         }
-        HandOver.confirm(
+        confirm(
                 name,
                 "without its state" + (hasRun ? ", which only a running 'millrace up' can adapt to this SQL" : ""),
-                harms,
-                consent);
+                harms);
         return true;
+    }
+
+    private void confirm(String job, String place, List<String> harms) {
+        String text = "If " + job + " runs " + place + ":\n  - " + String.join("\n  - ", harms);
+        if (!harms.isEmpty() && !consent.test(text)) {
+            throw new MillraceException(
+                    ErrorCode.DATA, text, job + " stays where it is. To accept this, add --yes.", null);
+        }
+    }
+
+    /** The jobs of Flink SQL that have one of the files. */
+    List<FlinkSqlJob> flinkSqlJobs() {
+        return folder.flinkSqlJobs().stream()
+                .filter(job -> givenFiles.isEmpty() || givenFiles.contains(job.name()))
+                .toList();
+    }
+
+    /** Ends such a job, and empties its tables, so that its file starts from scratch wherever it runs next. */
+    void retire(FlinkSqlJob job) {
+        Map<String, PlannedScript> scripts =
+                planner.files().contains(job.name()) ? planner.plan(Set.of(job.name())) : Map.of();
+        List<String> harms = new ArrayList<>(job.harmsOfCancel());
+        scripts.forEach((pipeline, script) -> harms.addAll(planner.harmsOfRebuild(pipeline, script)));
+        confirm(job.name(), "on this release", harms);
+        job.cancel(folder.site());
+        scripts.keySet().forEach(states::forget);
+        ClusterPipeline.clear(servedTables(scripts.values()));
+        folder.remove(job.name());
+        notices.accept("The job of Flink SQL that ran " + job.name() + " has ended.");
     }
 
     private List<PlannedTable> servedTables(Collection<PlannedScript> scripts) {
         return scripts.stream()
                 .flatMap(script ->
-                        FlinkDeployer.servedTables(script, planner.addresses().log()).stream())
+                        Deployment.servedTables(script, planner.addresses().log()).stream())
                 .toList();
     }
 
@@ -282,12 +314,11 @@ final class JobFiles {
     }
 
     /** Writes the jar, and returns the record for it. */
-    Deployment record(Map<String, PlannedScript> scripts, JobPlace place, FlinkDeployer.Wishes wishes)
-            throws IOException {
+    Deployment record(Map<String, PlannedScript> scripts, JobPlace place, Wishes wishes) throws IOException {
         return record(planner.spec(name, scripts), place, wishes);
     }
 
-    Deployment record(JobSpec spec, JobPlace place, FlinkDeployer.Wishes wishes) throws IOException {
+    Deployment record(JobSpec spec, JobPlace place, Wishes wishes) throws IOException {
         String broker = spec.broker();
         String jar = Deployments.jarName(name, UUID.randomUUID().toString());
         planner.writeJar(planner.withWriters(spec, place.workers(wishes)), place.libraries(), folder.jar(jar));
@@ -301,13 +332,8 @@ final class JobFiles {
                         wishes.savepoints(),
                         wishes.parallelism(),
                         servedTables(spec.scripts().values()),
-                        new Deployment.Origin(
-                                broker,
-                                List.of(),
-                                List.of(),
-                                List.of(),
-                                planner.addresses().registry()),
-                        Progress.at(Map.of()),
+                        new Deployment.Origin(broker, planner.addresses().registry()),
+                        Progress.newRun(),
                         new Deployment.Engine(
                                 List.copyOf(files()), spec.pipelineNames(), null, null, true, List.of(), null))
                 .inHandOver();
@@ -331,7 +357,7 @@ final class JobFiles {
         }
         JobStart start = states.upload(next, carried);
         Steps.done("state uploaded");
-        return next.with(Objects.requireNonNull(next.engine()).with(start));
+        return next.with(next.engine().with(start));
     }
 
     /** Deletes the state that the pipelines of a job have here, and the rows of their served tables. */
@@ -345,7 +371,7 @@ final class JobFiles {
         List<String> harms = folder.spec(job).pipelines().stream()
                 .flatMap(each -> planner.harmsOfRebuild(each.name(), each.script()).stream())
                 .toList();
-        HandOver.confirm(job.name(), "again, now that it has finished and its state is gone", harms, consent);
+        confirm(job.name(), "again, now that it has finished and its state is gone", harms);
         job.pipelines().forEach(states::forget);
     }
 

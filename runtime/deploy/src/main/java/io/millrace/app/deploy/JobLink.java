@@ -188,7 +188,7 @@ final class JobLink implements AutoCloseable {
         try {
             HostedStatuses known = statuses == null ? compile() : statuses;
             JobStatus newest = log.newestStatus();
-            if (OperatorJob.isFence(newest)) {
+            if (newest != null && newest.isFence()) {
                 return true; // the record is about to be removed
             }
             status = newest;

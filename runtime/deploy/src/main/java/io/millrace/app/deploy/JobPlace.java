@@ -17,7 +17,7 @@ record JobPlace(URI address, List<String> libraries, int parallelism) {
     }
 
     /** Shards are split only for a parallelism that the user has asked for. */
-    int workers(FlinkDeployer.Wishes wishes) {
+    int workers(Wishes wishes) {
         return wishes.parallelism() == null ? Math.min(parallelism, Limits.SHARDS) : wishes.parallelism();
     }
 }

@@ -40,13 +40,12 @@ interface JobPlanner {
     String undecided(Set<String> pipelines);
 
     /**
-     * Why some files cannot run in a job on a cluster, as a clause; null if they can.
+     * Fails if files cannot run in a job.
      *
-     * @param named those of them that the user has named
+     * @param named those of the files that the command has named
      * @param hosts where the cluster's tasks run
      */
-    @Nullable
-    String obstacle(Set<String> named, Set<String> files, Supplier<List<String>> hosts);
+    void requireDeployable(Set<String> named, Set<String> files, Supplier<List<String>> hosts);
 
     /** Throws if a job of these pipelines could not work on these hosts. */
     void check(Map<String, PlannedScript> scripts, List<String> hosts);

@@ -2,29 +2,21 @@ package io.millrace.app.deploy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.app.deploy.FlinkDeployer.Wishes;
-import io.millrace.app.flink.FlinkPlan;
 import io.millrace.app.job.JobStart;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.flink.job.JobJar;
-import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.runtime.util.EnvironmentInformation;
 import org.jspecify.annotations.Nullable;
 
-/** What Flink's operator for Kubernetes needs to run a script: a {@code FlinkDeployment}, and the jar that it names. */
+/** The {@code FlinkDeployment} with which Flink's operator for Kubernetes runs a job. */
 public final class KubernetesFiles {
     /** Of names of objects that the operator makes others for. */
     private static final int LONGEST_NAME = 45;
@@ -68,7 +60,7 @@ public final class KubernetesFiles {
               job:
                 jarURI: %s
                 parallelism: %d
-                upgradeMode: %s
+                upgradeMode: savepoint
                 state: running
             """;
 
@@ -83,14 +75,7 @@ public final class KubernetesFiles {
 
     private static final ObjectMapper JSON = Json.mapper();
 
-    private final ClassLoader userClasses;
-    private final Predicate<String> consent;
-
-    /** @param consent gets a description of what an edit would harm, and says whether the user accepts it */
-    public KubernetesFiles(ClassLoader userClasses, Predicate<String> consent) {
-        this.userClasses = userClasses;
-        this.consent = consent;
-    }
+    private KubernetesFiles() {}
 
     /**
      * Where things are for the cluster.
@@ -105,40 +90,6 @@ public final class KubernetesFiles {
         void write(String yaml) throws IOException;
     }
 
-    /** Whether a folder has the jar that {@link #write} has left there for a file. Those of the native engine have other names. */
-    public static boolean hasFlinkSqlJar(Path folder, String name) {
-        return Files.exists(folder.resolve(name + ".jar"));
-    }
-
-    /**
-     * Writes the jar of a Flink SQL job; one that is there already is the version before, whose state is to be taken over.
-     *
-     * @return the {@code FlinkDeployment}, as YAML
-     */
-    public String write(String name, PlannedScript script, Path jar, Wishes wishes, Places places) throws IOException {
-        UnreachableTables.refuse(script, wishes.bootstrapServers(), List.of("kubernetes"), userClasses);
-        String folder = stateFolder(wishes.savepoints());
-        int parallelism = wishes.parallelism() == null ? 1 : wishes.parallelism();
-        PlannedScript planned = FlinkPlan.ofCluster(
-                FlinkDeployer.withCheckpoints(script), name, wishes.bootstrapServers(), parallelism);
-        boolean isAnew = wishes.isAnew() || !Files.exists(jar);
-        if (!isAnew) {
-            planned = FlinkDeployer.withState(
-                    name,
-                    planned,
-                    JobJar.planOf(jar),
-                    harms -> HandOver.confirm(name, "with the new SQL", harms, consent));
-        }
-        ClusterJar.of(planned, userClasses, List.of()).write(jar);
-        String jarUri = places.jarUri() == null ? IN_IMAGE + jar.getFileName() : places.jarUri();
-        return manifest(
-                objectName(name, LONGEST_NAME),
-                options(name, folder),
-                new Places(places.image(), jarUri),
-                parallelism,
-                wishes.isAnew());
-    }
-
     /** The {@code FlinkDeployment} of an {@link OperatorJob}. It is never stateless: a job without state has another name. */
     static String manifest(Deployment job) {
         Deployment.Operator operator = Objects.requireNonNull(job.operator());
@@ -149,12 +100,17 @@ public final class KubernetesFiles {
             options.put("taskmanager.memory.managed.fraction", "0");
         }
         String jarUri = Objects.requireNonNullElse(operator.jarFolder(), IN_IMAGE) + job.jar();
-        return manifest(
-                job.jobId(),
-                options,
-                new Places(operator.image(), jarUri),
-                Objects.requireNonNullElse(job.parallelism(), 1),
-                false);
+        String version = EnvironmentInformation.getVersion();
+        return TEXT.formatted(
+                text(job.jobId()),
+                text(Objects.requireNonNullElse(operator.image(), "flink:" + version)),
+                "v" + version.replaceFirst("^(\\d+)\\.(\\d+).*$", "$1_$2"),
+                options.entrySet().stream()
+                        .map(option -> "    " + option.getKey() + ": " + text(option.getValue()))
+                        .collect(Collectors.joining("\n")),
+                text(plugins(version, Objects.requireNonNull(options.get(CHECKPOINTS)), jarUri)),
+                text(jarUri),
+                Objects.requireNonNullElse(job.parallelism(), 1));
     }
 
     /** The value of {@code --savepoints}, which is required, without a slash at the end. */
@@ -185,23 +141,6 @@ public final class KubernetesFiles {
                 "1"));
     }
 
-    private static String manifest(
-            String objectName, Map<String, String> options, Places places, int parallelism, boolean isStateless) {
-        String jarUri = Objects.requireNonNull(places.jarUri());
-        String version = EnvironmentInformation.getVersion();
-        return TEXT.formatted(
-                text(objectName),
-                text(places.image() == null ? "flink:" + version : places.image()),
-                "v" + version.replaceFirst("^(\\d+)\\.(\\d+).*$", "$1_$2"),
-                options.entrySet().stream()
-                        .map(option -> "    " + option.getKey() + ": " + text(option.getValue()))
-                        .collect(Collectors.joining("\n")),
-                text(plugins(version, Objects.requireNonNull(options.get(CHECKPOINTS)), jarUri)),
-                text(jarUri),
-                parallelism,
-                isStateless ? "stateless" : "savepoint");
-    }
-
     /** Those that the addresses need, as the image takes them. */
     private static String plugins(String version, String... addresses) {
         return PLUGINS.entrySet().stream()
@@ -210,11 +149,6 @@ public final class KubernetesFiles {
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(";"));
-    }
-
-    /** The {@code FlinkDeployment} that {@link #write} gives a file, as kubectl takes it. */
-    static String flinkSqlResource(String name) {
-        return "flinkdeployment/" + objectName(name, LONGEST_NAME);
     }
 
     /** Differs for each move of a job to the operator. */

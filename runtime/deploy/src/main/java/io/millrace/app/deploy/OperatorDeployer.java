@@ -1,24 +1,27 @@
 package io.millrace.app.deploy;
 
-import io.millrace.app.deploy.FlinkDeployer.Wishes;
 import io.millrace.app.deploy.KubernetesFiles.Places;
+import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.job.KafkaJobLog;
 import io.millrace.base.AtomicFile;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobStatus;
+import io.millrace.flink.job.JobJar;
 import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
@@ -32,10 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OperatorDeployer {
     private static final URI ADDRESS = URI.create(OperatorJob.PLACE);
-    private static final List<String> HOSTS = List.of(OperatorJob.PLACE);
-
-    /** A job that runs publishes a status within three intervals between checkpoints, or this time if that is longer. */
-    private static final Duration MIN_SILENCE = Duration.ofSeconds(10);
+    private static final JobPlace PLACE = new JobPlace(ADDRESS, List.of(), 1);
+    static final List<String> HOSTS = List.of(OperatorJob.PLACE);
 
     private final JobFiles files;
     private final StateMoves moves;
@@ -51,31 +52,8 @@ public final class OperatorDeployer {
         this.consent = consent;
     }
 
-    /** Why the files cannot run in such a job, as a clause; null if they can. */
-    public @Nullable String obstacle() {
-        return files.obstacle(() -> HOSTS);
-    }
-
     /**
-     * The {@code FlinkDeployment}s in which some of the files may run as Flink SQL, as kubectl takes them. Such a job leaves no record in the
-     * project, so only a file that is known to run elsewhere is ruled out.
-     *
-     * @param active the pipelines that {@code millrace up} runs with the same broker
-     */
-    public List<String> possibleFlinkSqlJobs(Set<String> active) {
-        return files.files().stream()
-                .filter(file ->
-                        files.jobs().stream().noneMatch(job -> job.files().contains(file)))
-                .filter(file -> {
-                    Set<String> pipelines = files.planner().plan(Set.of(file)).keySet();
-                    return !pipelines.isEmpty() && Collections.disjoint(pipelines, active);
-                })
-                .map(KubernetesFiles::flinkSqlResource)
-                .toList();
-    }
-
-    /**
-     * Takes the pipelines from {@code millrace up}, unless a job has them already, and writes that job's jar. There must be no {@link #obstacle}.
+     * Takes the pipelines from {@code millrace up}, unless a job has them already, and writes that job's jar.
      *
      * @param output the folder for the jar
      * @param manifests takes the {@code FlinkDeployment}, as YAML
@@ -87,7 +65,9 @@ public final class OperatorDeployer {
         Map<String, PlannedScript> scripts = files.plan();
         check(wishes, places, output, scripts);
         Deployment job;
-        if (wishes.isAnew() || files.started().isEmpty()) {
+        if (files.haveNeverRun(scripts)) {
+            job = claiming(scripts, wishes, places);
+        } else if (wishes.isAnew() || files.started().isEmpty()) {
             job = moveOut(scripts, wishes, places);
         } else {
             Deployment before = unchanged(scripts);
@@ -143,7 +123,7 @@ public final class OperatorDeployer {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     "--jar-uri " + jarUri + " is not a folder",
-                    "Each jar of the native engine has a name of its own. Give its folder with a slash at the end, such as s3://bucket/jars/.",
+                    "Each jar has a name of its own. Give its folder with a slash at the end, such as s3://bucket/jars/.",
                     null);
         } else if (!Files.isDirectory(output) || !Files.isWritable(output)) {
             throw new MillraceException(
@@ -153,12 +133,13 @@ public final class OperatorDeployer {
                     null);
         }
         for (String file : files.files()) {
-            if (KubernetesFiles.hasFlinkSqlJar(output, file)) {
+            // The only trace of a job that an earlier release has written, which would be a second writer.
+            if (Files.exists(output.resolve(file + ".jar"))) {
                 throw new MillraceException(
                         ErrorCode.IN_USE,
                         output.resolve(file + ".jar") + " shows that " + file
                                 + ".sql is deployed to Kubernetes as Flink SQL",
-                        "To change the engine, delete its FlinkDeployment and that jar first. Its state does not move.",
+                        "Delete its FlinkDeployment and that jar first. The new job computes its tables again.",
                         null);
             }
         }
@@ -194,6 +175,55 @@ public final class OperatorDeployer {
         return job;
     }
 
+    /**
+     * A job for a folder without a server or state, as in a build pipeline, which may have no access to the broker. Its name follows from what it
+     * computes and from its code, so that every such run writes the same {@code FlinkDeployment}.
+     */
+    private Deployment claiming(Map<String, PlannedScript> scripts, Wishes wishes, Places places) throws IOException {
+        Deployment written = files.record(scripts, PLACE, wishes);
+        if (files.lacksServer(written)) {
+            folder.removeJars(written.name(), "");
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    written.name()
+                            + " reads a view outside the job, an editable table or a feed, which only 'millrace up' provides",
+                    "Deploy the files of such views with it, or run this command in the project while 'millrace up' runs.",
+                    null);
+        }
+        JobSpec spec = folder.spec(written);
+        List<Object> identity = List.of(
+                spec.name(),
+                spec.broker(),
+                spec.timeZone(),
+                spec.pipelines().stream()
+                        .map(each -> Arrays.asList(
+                                each.name(), each.script().sql(), each.script().code(), each.writers()))
+                        .toList(),
+                JobStart.shardsFor(spec.maxParallelism(wishes.parallelism())),
+                JobJar.checksums(folder.jar(written.jar())));
+        String run = UUID.nameUUIDFromBytes(Json.mapper().writeValueAsBytes(identity))
+                .toString();
+        String jar = Deployments.jarName(written.name(), run);
+        Files.move(folder.jar(written.jar()), folder.jar(jar), StandardCopyOption.REPLACE_EXISTING);
+        JobStart start = JobStart.claiming(
+                run,
+                spec.allNames(),
+                spec.maxParallelism(wishes.parallelism()),
+                new JobStart.Claim(spec.writtenTopics().stream().sorted().toList(), wishes.isAnew()));
+        Deployment named = written.withJar(jar)
+                .with(new Progress(run, null).replacingAll())
+                .with(written.engine().with(start))
+                .with(new Deployment.Operator(places.image(), places.jarUri(), 0, true));
+        Deployment started = named.started(KubernetesFiles.objectName(named));
+        folder.save(started);
+        notices.accept(started.name() + " has no state here. If " + OperatorJob.resource(started)
+                + " exists, it continues. Otherwise it starts from the beginning of its input, "
+                + (wishes.isAnew()
+                        ? "and empties its tables."
+                        : "unless its tables have rows or another version has run."));
+        return started;
+    }
+
     private Deployment moveOut(Map<String, PlannedScript> scripts, Wishes wishes, Places places) throws Exception {
         createLog(wishes.bootstrapServers());
         boolean isAnew = wishes.isAnew() || files.confirmsRebuild(scripts, List.of(), false);
@@ -204,10 +234,7 @@ public final class OperatorDeployer {
                 takeBack(old, true);
             }
         }
-        Deployment written = files.record(
-                        isAnew ? scripts : files.awaitLocalState(null, () -> true),
-                        new JobPlace(ADDRESS, List.of(), 1),
-                        wishes)
+        Deployment written = files.record(isAnew ? scripts : files.awaitLocalState(null, () -> true), PLACE, wishes)
                 .with(new Deployment.Operator(places.image(), places.jarUri(), 0, true));
         Deployment next = isAnew ? folder.fromScratch(written) : written;
         folder.save(next);
@@ -234,7 +261,7 @@ public final class OperatorDeployer {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
                     "The broker " + broker + " cannot be used from this machine: " + e.getMessage(),
-                    "A job of the native engine gets its state there. Run the command where the broker can be reached, or use --engine flink.",
+                    "The job gets its state and keeps its status there. Run the command where the broker can be reached.",
                     e);
         }
     }
@@ -250,7 +277,7 @@ public final class OperatorDeployer {
             }
             folder.save(job.stopped(null));
             log.delete();
-            OperatorJob.fence(log);
+            log.fence();
         }
         folder.remove(job.name());
         notices.accept(job.name() + " has ended on Kubernetes, and is back in 'millrace up'"
@@ -294,8 +321,7 @@ public final class OperatorDeployer {
             return;
         }
         confirmDeleted(job, "The state of " + job.name() + " is discarded.");
-        Duration checkpoints = folder.spec(job).checkpointInterval().multipliedBy(3);
-        Duration silence = checkpoints.compareTo(MIN_SILENCE) > 0 ? checkpoints : MIN_SILENCE;
+        Duration silence = folder.spec(job).silence();
         JobStatus before = log.followStatus();
         MoveProgress progress = new MoveProgress(JobSite.REAL, notices);
         while (before != null && !progress.hasTaken(silence)) {

@@ -1,18 +1,16 @@
 package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
-import io.millrace.app.job.KafkaJobLog;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.State;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job of the native engine that Flink's Kubernetes operator runs. Millrace reaches neither Kubernetes nor the cluster, so all that it
+ * A job that Flink's Kubernetes operator runs. Millrace reaches neither Kubernetes nor the cluster, so all that it
  * knows of the job is the status that the job publishes after each checkpoint.
  */
 final class OperatorJob {
@@ -29,34 +27,6 @@ final class OperatorJob {
     /** The command that changes a job's {@code FlinkDeployment}, and keeps what the user has set in it. */
     static String patch(Deployment job, String spec) {
         return "kubectl patch " + resource(job) + " --type merge -p '{\"spec\":" + spec + "}'";
-    }
-
-    /** Keeps a manifest that is applied later from starting a second writer of the job's tables. */
-    static void fence(KafkaJobLog log) throws InterruptedException {
-        long now = System.currentTimeMillis();
-        log.publish(new JobStatus(
-                0,
-                now,
-                0,
-                Map.of(),
-                null,
-                new JobStatus.Point(
-                        JobStatus.Point.TAKEN_BACK,
-                        now,
-                        false,
-                        false,
-                        false,
-                        null,
-                        Map.of(),
-                        Map.of(),
-                        Map.of(),
-                        false,
-                        Map.of())));
-    }
-
-    static boolean isFence(@Nullable JobStatus status) {
-        JobStatus.Point point = status == null ? null : status.point();
-        return point != null && point.epoch() == JobStatus.Point.TAKEN_BACK;
     }
 
     static boolean hasEnded(@Nullable JobStatus status) {

@@ -2,7 +2,6 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.pipeline.Addresses;
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.service.MovingPipelines;
@@ -48,14 +47,8 @@ final class ProjectJobPlanner implements JobPlanner {
             JobDeployer.Target target, PipelineStates states, PipelineRuntime runtime, Consumer<String> notices) {
         this.addresses = target.addresses();
         this.project = new Project(
-                target.project(),
-                target.variables(),
-                addresses.log(),
-                false,
-                EngineChoice.AUTO,
-                1,
-                states,
-                target.runFolders());
+                target.project(), target.variables(), addresses.log(), false, 1, states, target.runFolders());
+
         this.runtime = runtime;
         this.notices = notices;
     }
@@ -117,23 +110,35 @@ final class ProjectJobPlanner implements JobPlanner {
     }
 
     @Override
-    public @Nullable String obstacle(Set<String> named, Set<String> files, Supplier<List<String>> hosts) {
+    public void requireDeployable(Set<String> named, Set<String> files, Supplier<List<String>> hosts) {
         for (String file : named) {
             if (!pipelines().standsAlone(file)) {
-                return file + ".sql is not a file that 'millrace up' could run by itself";
+                throw new MillraceException(
+                        ErrorCode.USAGE,
+                        file + ".sql is not a file that 'millrace up' could run by itself",
+                        "A job takes its files from one project. Move the file into " + project.folder()
+                                + ", and its SET statements into the files whose queries need them.",
+                        null);
             }
         }
         Collection<PlannedScript> scripts = pipelines().plan(files).values();
-        String broker = project.bootstrapServers();
-        String obstacle = scripts.isEmpty() ? "there is nothing to run" : JobLimits.obstacle(scripts, runtime);
-        if (obstacle != null
-                || scripts.stream().anyMatch(script -> runtime.brokers(script).contains(broker))) {
-            return obstacle;
+        if (scripts.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "There is nothing to run",
+                    "Name a file with a materialized view or an INSERT.",
+                    null);
         }
-        return LocalServer.acknowledges(project.folder()) && !UnreachableTables.isOutOfReach(broker, hosts.get())
-                ? null
-                : "it has no table at the broker " + broker
-                        + ", where such a job would keep its status; name that of its tables with --broker, or run 'millrace up' with one that the cluster can reach";
+        scripts.forEach(runtime::check);
+        String broker = project.bootstrapServers();
+        if (UnreachableTables.isOutOfReach(broker, hosts.get())
+                && scripts.stream().noneMatch(script -> runtime.brokers(script).contains(broker))) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "A job keeps its status in Kafka, and the cluster cannot reach the broker " + broker,
+                    "Name one that it can reach with --broker.",
+                    null);
+        }
     }
 
     @Override
@@ -147,10 +152,10 @@ final class ProjectJobPlanner implements JobPlanner {
                     null);
         }
         List<PlannedTable> tables = scripts.values().stream()
-                .flatMap(script -> JobLimits.tablesToReach(script, runtime.traits()).stream())
+                .flatMap(script -> UnreachableTables.toReach(script, runtime.traits()).stream())
                 .distinct()
                 .toList();
-        UnreachableTables.refuse(tables, project.bootstrapServers(), hosts, runtime.userClasses());
+        UnreachableTables.refuse(tables, project.bootstrapServers(), hosts);
     }
 
     @Override

@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,12 +39,18 @@ class RecordedPipelines implements RemotePipelines {
 
     @Override
     public boolean has(String name) {
-        return readable().anyMatch(each -> each.pipelines().contains(name)) || folder.isDamaged(name);
+        return readable().anyMatch(each -> each.pipelines().contains(name)) || isTaken(name);
     }
 
     @Override
     public boolean hasFile(String name) {
-        return readable().anyMatch(each -> each.files().contains(name)) || folder.isDamaged(name);
+        return readable().anyMatch(each -> each.files().contains(name)) || isTaken(name);
+    }
+
+    /** Whether a job about which nothing else is known may run the file of this name. */
+    private boolean isTaken(String name) {
+        return folder.isDamaged(name)
+                || folder.flinkSqlJobs().stream().anyMatch(job -> job.name().equals(name));
     }
 
     @Override
@@ -53,23 +58,21 @@ class RecordedPipelines implements RemotePipelines {
         Map<String, Hosted> hosted = new TreeMap<>();
         readable().forEach(deployment -> {
             Deployment.Engine engine = deployment.engine();
-            if (engine != null) {
-                JobSpec spec = folder.spec(deployment);
-                Addresses addresses = new Addresses(
-                        spec.broker(),
-                        Objects.requireNonNullElse(deployment.origin().registry(), SchemaRegistry.STANDARD_URL));
-                spec.pipelines()
-                        .forEach(each -> hosted.put(
-                                each.name(),
-                                new Hosted(
-                                        deployment.name(),
-                                        each.script(),
-                                        addresses,
-                                        engine.files(),
-                                        engine.local(),
-                                        engine.start() == null,
-                                        isSwitching(deployment))));
-            }
+            JobSpec spec = folder.spec(deployment);
+            Addresses addresses = new Addresses(
+                    spec.broker(),
+                    Objects.requireNonNullElse(deployment.origin().registry(), SchemaRegistry.STANDARD_URL));
+            spec.pipelines()
+                    .forEach(each -> hosted.put(
+                            each.name(),
+                            new Hosted(
+                                    deployment.name(),
+                                    each.script(),
+                                    addresses,
+                                    engine.files(),
+                                    engine.local(),
+                                    engine.start() == null,
+                                    isSwitching(deployment))));
         });
         return hosted;
     }
@@ -85,14 +88,9 @@ class RecordedPipelines implements RemotePipelines {
     public Map<String, List<PlannedTable>> tables() {
         Map<String, List<PlannedTable>> tables = new TreeMap<>();
         deployments().forEach(deployment -> {
-            if (deployment.engine() == null) {
-                tables.put(deployment.name(), deployment.tables());
-            } else {
-                JobSpec spec = folder.spec(deployment);
-                spec.pipelines()
-                        .forEach(each ->
-                                tables.put(each.name(), FlinkDeployer.servedTables(each.script(), spec.broker())));
-            }
+            JobSpec spec = folder.spec(deployment);
+            spec.pipelines()
+                    .forEach(each -> tables.put(each.name(), Deployment.servedTables(each.script(), spec.broker())));
         });
         return tables;
     }
@@ -100,20 +98,10 @@ class RecordedPipelines implements RemotePipelines {
     @Override
     public Map<String, Set<String>> topicsRead() {
         Map<String, Set<String>> topics = new TreeMap<>();
-        deployments().forEach(deployment -> {
-            if (deployment.engine() == null) {
-                topics.put(
-                        deployment.name(),
-                        folder.scans(deployment).stream()
-                                .map(scan -> scan.options().getOrDefault("topic", ""))
-                                .collect(Collectors.toSet()));
-            } else {
-                folder.spec(deployment)
-                        .pipelines()
-                        .forEach(each -> topics.put(
-                                each.name(), Set.copyOf(each.tables().read().values())));
-            }
-        });
+        deployments()
+                .flatMap(deployment -> folder.spec(deployment).pipelines().stream())
+                .forEach(each ->
+                        topics.put(each.name(), Set.copyOf(each.tables().read().values())));
         return topics;
     }
 
@@ -123,8 +111,7 @@ class RecordedPipelines implements RemotePipelines {
         deployments().forEach(deployment -> {
             Progress.CatchUp target = deployment.progress().catchUp();
             if (target != null) {
-                Rebuild rebuild =
-                        new Rebuild(deployment.progress().run(), !CatchUpWatch.isCatchingUp(folder, deployment));
+                Rebuild rebuild = new Rebuild(deployment.progress().run(), !folder.isCatchingUp(deployment));
                 deployment.pipelines().stream()
                         .filter(target::includes)
                         .forEach(pipeline -> rebuilds.put(pipeline, rebuild));

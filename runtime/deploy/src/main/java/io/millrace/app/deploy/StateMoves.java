@@ -112,7 +112,7 @@ final class StateMoves implements LocalStates {
             for (Map.Entry<Integer, SettledState> each : opened.entrySet()) {
                 new StateImport(target, each.getKey(), each.getValue()).write(upload);
             }
-            return new JobStart(run, upload.finish(), origins, upload.location());
+            return new JobStart(run, upload.finish(), origins, upload.location(), null);
         } finally {
             opened.values().forEach(SettledState::close);
         }

@@ -30,24 +30,12 @@ final class UnreachableTables {
      *
      * @param hosts where the cluster's tasks run: on this machine they reach what we do
      */
-    static void refuse(PlannedScript script, String bootstrapServers, List<String> hosts, ClassLoader userClasses) {
-        refuse(script.tables(), bootstrapServers, hosts, userClasses);
-    }
-
-    static void refuse(
-            List<PlannedTable> tables, String bootstrapServers, List<String> hosts, ClassLoader userClasses) {
-        boolean isHere = hosts.stream().allMatch(UnreachableTables::isThisMachine);
-        TableTraits traits = new TableTraits(userClasses);
-        List<String> problems = new ArrayList<>();
-        for (PlannedTable table : tables) {
-            if (table.isSource() || table.isSink()) {
-                if (table.isSource() && traits.isFed(table)) {
-                    problems.add(whyFed(table));
-                } else if (!isHere) {
-                    problems.addAll(problems(table, bootstrapServers));
-                }
-            }
-        }
+    static void refuse(List<PlannedTable> tables, String bootstrapServers, List<String> hosts) {
+        List<String> problems = hosts.stream().allMatch(UnreachableTables::isThisMachine)
+                ? List.of()
+                : tables.stream()
+                        .flatMap(table -> problems(table, bootstrapServers).stream())
+                        .toList();
         if (!problems.isEmpty()) {
             throw new MillraceException(
                     ErrorCode.USAGE,
@@ -62,14 +50,11 @@ final class UnreachableTables {
         return THIS_MACHINE.matcher(address).find() && !hosts.stream().allMatch(UnreachableTables::isThisMachine);
     }
 
-    /** Whether a path is in a bucket or another file system that is not mounted. */
-    static boolean hasScheme(String path) {
-        return HAS_SCHEME.matcher(path).matches();
-    }
-
-    static String whyFed(PlannedTable table) {
-        return table.name() + ": a table of '" + table.connector()
-                + "' is read by 'millrace up', which puts its events into Kafka; a cluster reads it there";
+    /** Those of its tables that the cluster has to reach; the server reads the others into Kafka. */
+    static List<PlannedTable> toReach(PlannedScript script, TableTraits traits) {
+        return script.tables().stream()
+                .filter(table -> table.isSink() || (table.isSource() && !traits.isFed(table)))
+                .toList();
     }
 
     /** What keeps other machines from reaching a table. */

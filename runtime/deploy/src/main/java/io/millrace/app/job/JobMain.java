@@ -48,13 +48,15 @@ public final class JobMain {
             return;
         }
         ReadableConfig cluster = flink.getConfiguration();
+        JobStart start = JobStart.parse(option(cluster, JobStart.OPTION)
+                .orElseThrow(() -> new IllegalArgumentException("Submit this jar with 'millrace deploy'.")));
         Submission submission = new Submission(
-                option(cluster, JobStart.OPTION)
-                        .orElseThrow(() -> new IllegalArgumentException("Submit this jar with 'millrace deploy'.")),
+                JobClaim.take(JobSpec.ofThisJob(), start).toOption(),
                 option(cluster, JobStart.EXPORT_OPTION).orElse(null),
                 option(cluster, JobStart.CARRY_OPTION).orElse(null),
                 option(cluster, JobStart.RETURN_OPTION).orElse(null),
                 option(cluster, JobStart.AWAIT_CANCEL_OPTION).isPresent());
+
         flink.configure(settings(submission, cluster));
         int lanes = submission.plan().lanes().total();
         flink.setMaxParallelism(lanes)

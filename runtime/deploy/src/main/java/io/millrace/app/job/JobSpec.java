@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -211,6 +212,11 @@ public record JobSpec(
                                 .getOptional(PipelineOptions.MAX_PARALLELISM)
                                 .stream())
                 .reduce(parallelism == null ? 1 : parallelism, Math::max);
+    }
+
+    /** A job that runs publishes a status within this time. */
+    public Duration silence() {
+        return Collections.max(List.of(checkpointInterval().multipliedBy(3), Duration.ofSeconds(10)));
     }
 
     /** The shortest one that a script asks for. */

@@ -10,6 +10,7 @@ import io.millrace.engine.job.Migration;
 import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.run.DataflowPosition;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +29,14 @@ import org.jspecify.annotations.Nullable;
  * @param importCount see {@link io.millrace.engine.job.JobLog#importCount}
  * @param pipelines by name
  * @param imports the shared folder with the {@link io.millrace.engine.job.ChunkFiles} of its state; null if the broker has all of it
+ * @param claim null if {@code millrace deploy} has prepared the broker for it
  */
 public record JobStart(
         String run,
         long importCount,
         Map<String, Origin> pipelines,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String imports) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String imports,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Claim claim) {
     /** The option of Flink that has it, as JSON. */
     public static final String OPTION = "millrace.job.start";
 
@@ -50,8 +53,16 @@ public record JobStart(
     public static final String AWAIT_CANCEL_OPTION = "millrace.job.await-cancel";
 
     public JobStart(String run, long importCount, Map<String, Origin> pipelines) {
-        this(run, importCount, pipelines, null);
+        this(run, importCount, pipelines, null, null);
     }
+
+    /**
+     * What a job takes over by itself, at its first start; see {@link JobClaim}.
+     *
+     * @param topics of its served tables
+     * @param isAnew whether it may empty them, and replace an earlier job
+     */
+    public record Claim(List<String> topics, boolean isAnew) {}
 
     /** The pipelines whose state a job writes to a shared folder, for its successor, and those of which it writes only the journals. */
     public record Carry(
@@ -128,6 +139,36 @@ public record JobStart(
         Map<String, Origin> origins = new TreeMap<>();
         pipelines.forEach(name -> origins.put(name, Origin.initial(shardsFor(workers), List.of())));
         return new JobStart(run, 0, origins);
+    }
+
+    /** The same for a job that prepares its broker itself. Equal arguments give an equal start, so it has no keys for random numbers yet. */
+    public static JobStart claiming(String run, Collection<String> pipelines, int workers, Claim claim) {
+        Map<String, Origin> origins = new TreeMap<>();
+        DataflowPosition position = initial("", shardsFor(workers));
+        for (String name : pipelines) {
+            UUID lineage = UUID.nameUUIDFromBytes((run + name).getBytes(StandardCharsets.UTF_8));
+            origins.put(name, new Origin(lineage.toString(), position, List.of(), null));
+        }
+        return new JobStart(run, 0, origins, null, claim);
+    }
+
+    /** Completes a {@link #claiming} start. */
+    JobStart withRandomKeys(Map<String, String> keys) {
+        Map<String, Origin> origins = new TreeMap<>();
+        pipelines.forEach((name, origin) -> origins.put(
+                name,
+                new Origin(
+                        origin.lineage(),
+                        initial(
+                                Objects.requireNonNull(keys.get(name)),
+                                origin.position().shards()),
+                        List.of(),
+                        null)));
+        return new JobStart(run, 0, origins);
+    }
+
+    private static DataflowPosition initial(String randomKey, int shards) {
+        return new DataflowPosition(0, Long.MIN_VALUE, randomKey, shards);
     }
 
     /** How many shards give each of so many workers one. */

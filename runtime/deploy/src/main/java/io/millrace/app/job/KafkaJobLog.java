@@ -7,6 +7,7 @@ import io.millrace.engine.job.InputCut;
 import io.millrace.engine.job.JobLog;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.engine.run.CloseSteps;
+import io.millrace.engine.run.DataflowPosition;
 import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.InternalTopics;
@@ -17,6 +18,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +30,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -155,7 +159,7 @@ public final class KafkaJobLog implements JobLog, StatusLog {
         deleteTopics(importTopic()::equals);
     }
 
-    private void deleteTopics(Predicate<String> which) throws InterruptedException {
+    void deleteTopics(Predicate<String> which) throws InterruptedException {
         try (Admin admin = clients.admin(TIMEOUT)) {
             TopicAdmin topics = new TopicAdmin(admin, TIMEOUT);
             topics.deleteIfPresent(topics.names().stream().filter(which).collect(Collectors.toSet()));
@@ -241,6 +245,82 @@ public final class KafkaJobLog implements JobLog, StatusLog {
     @Override
     public void publish(JobStatus newStatus) throws InterruptedException {
         sendJson(statusKey, newStatus);
+    }
+
+    /** Keeps a manifest that is applied later from starting a second writer of the job's tables. */
+    public void fence() throws InterruptedException {
+        long now = System.currentTimeMillis();
+        publish(new JobStatus(
+                0,
+                now,
+                0,
+                Map.of(),
+                null,
+                new JobStatus.Point(
+                        JobStatus.Point.TAKEN_BACK,
+                        now,
+                        false,
+                        false,
+                        false,
+                        null,
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        false,
+                        Map.of())));
+    }
+
+    /** The run that has last claimed the tables of a job; null if none has. */
+    @Nullable
+    String owner(String job) {
+        return CompactedTopic.latest(clients, InternalTopics.JOBS, ownerKey(job))
+                .map(value -> new String(value, StandardCharsets.UTF_8))
+                .orElse(null);
+    }
+
+    void claim(String job) throws InterruptedException {
+        send(InternalTopics.JOBS, ownerKey(job), run.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The keys of this run's random numbers, by pipeline. The first call draws them. */
+    Map<String, String> randomKeys(Collection<String> pipelines) throws InterruptedException {
+        byte[] key = ("random " + run).getBytes(StandardCharsets.UTF_8);
+        RandomKeys keys = CompactedTopic.latest(clients, InternalTopics.JOBS, key)
+                .map(json -> parse(json, RandomKeys.class))
+                .orElse(null);
+        if (keys == null) {
+            keys = new RandomKeys(pipelines.stream()
+                    .collect(Collectors.toMap(
+                            name -> name, name -> DataflowPosition.initial().randomKey())));
+            sendJson(key, keys);
+        }
+        return keys.pipelines();
+    }
+
+    private record RandomKeys(Map<String, String> pipelines) {}
+
+    private static byte[] ownerKey(String job) {
+        return ("owner " + job).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Those of the topics that have had a record. */
+    List<String> usedTopics(List<String> topics) throws InterruptedException {
+        try (Admin admin = clients.admin(TIMEOUT)) {
+            TopicAdmin calls = new TopicAdmin(admin, TIMEOUT);
+            List<String> existing =
+                    topics.stream().filter(calls.names()::contains).toList();
+            Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+            calls.await(admin.describeTopics(existing).allTopicNames())
+                    .forEach((topic, found) -> found.partitions()
+                            .forEach(each ->
+                                    ends.put(new TopicPartition(topic, each.partition()), OffsetSpec.latest())));
+            return calls.await(admin.listOffsets(ends).all()).entrySet().stream()
+                    .filter(end -> end.getValue().offset() > 0)
+                    .map(end -> end.getKey().topic())
+                    .distinct()
+                    .sorted()
+                    .toList();
+        }
     }
 
     public void publish(InputCut newCut) throws InterruptedException {

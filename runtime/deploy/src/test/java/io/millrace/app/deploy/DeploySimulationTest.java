@@ -171,7 +171,7 @@ class DeploySimulationTest {
         }
 
         private boolean deploy() throws Exception {
-            FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes("", null, 1 + world.random.nextInt(2), false);
+            Wishes wishes = new Wishes("", null, 1 + world.random.nextInt(2), false);
             boolean isDone = world.run("deploy " + wishes.parallelism(), () -> {
                 try (JobOperation operation = begin()) {
                     deployer(operation, Set.of()).deploy(world.cluster.address(), wishes, () -> true);

@@ -3,16 +3,16 @@ package io.millrace.app.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.planner.text.Script;
-import io.millrace.planner.text.SqlFile;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.ObjectMapper;
@@ -24,12 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KubernetesFilesTest {
     private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
-    private static final FlinkDeployer.Wishes WISHES =
-            new FlinkDeployer.Wishes("kafka:9092", "s3://bucket/flink/", 2, false);
+    private static final Wishes WISHES = new Wishes("kafka.invalid:9092", "s3://bucket/flink/", 2, false);
     private static final KubernetesFiles.Places PLACES = new KubernetesFiles.Places(null, null);
     private static final String SQL = """
             CREATE TABLE sales (country STRING, amount INT) WITH ('connector' = 'kafka', 'topic' = 'sales',
-              'properties.bootstrap.servers' = '%s', 'format' = 'json', 'scan.parallelism' = '1');
+              'properties.bootstrap.servers' = '%s', 'format' = 'json', 'scan.startup.mode' = 'earliest-offset');
             CREATE TABLE revenue AS SELECT country, SUM(amount) AS revenue FROM sales GROUP BY country;
             """;
 
@@ -43,7 +42,7 @@ class KubernetesFilesTest {
         System.setProperty(
                 "millrace.cache",
                 Path.of("target", "test-plans").toAbsolutePath().toString());
-        runtime = PipelineRuntime.create("kafka:9092", new Terminal(false));
+        runtime = PipelineRuntime.create("kafka.invalid:9092", new Terminal(false));
     }
 
     @AfterEach
@@ -64,12 +63,13 @@ class KubernetesFilesTest {
 
     @Test
     void theOperatorTakesTheFile() throws Exception {
-        String text = write(SQL.formatted("kafka:9092"), WISHES);
+        String text = write(SQL.formatted("kafka.invalid:9092"), WISHES);
         JsonNode deployment = YAML.readTree(text);
-        assertThat(deployment.at("/metadata/name").asText()).isEqualTo("shop-2024");
-        assertThat(deployment.at("/spec/job/jarURI").asText()).isEqualTo("local:///opt/flink/usrlib/Shop_2024.jar");
+        assertThat(deployment.at("/metadata/name").asText()).matches("shop-2024-[0-9a-f]{8}");
+        String jar = deployment.at("/spec/job/jarURI").asText();
+        assertThat(jar).startsWith("local:///opt/flink/usrlib/Shop_2024-");
         assertThat(text).contains("flink-s3-fs-hadoop-2.3.0.jar");
-        assertThat(folder.resolve("Shop_2024.jar")).exists();
+        assertThat(folder.resolve(jar.substring(jar.lastIndexOf('/') + 1))).exists();
 
         List<String> problems = new ArrayList<>();
         check(deployment.path("spec"), schema(), "spec", problems);
@@ -77,27 +77,28 @@ class KubernetesFilesTest {
     }
 
     @Test
-    void stateIsTakenOverFromTheJarBefore() throws Exception {
-        write(SQL.formatted("kafka:9092"), WISHES);
-        String changed = SQL.formatted("kafka:9092").replace("SUM", "MAX");
-        assertThatThrownBy(() -> write(changed, WISHES)).hasMessageContaining("cannot be taken over");
-        String doubled = SQL.formatted("kafka:9092").replace("SUM", "2 * SUM");
-        assertThatThrownBy(() -> write(doubled, WISHES)).hasMessageContaining("revenue would not equal its new query");
-        assertThat(write(changed, new FlinkDeployer.Wishes("kafka:9092", "s3://bucket/flink", 2, true)))
-                .contains("upgradeMode: stateless");
-    }
-
-    @Test
     void aBrokerOfThisMachineIsRefused() {
         assertThatThrownBy(() -> write(SQL.formatted("localhost:9092"), WISHES))
                 .hasMessageContaining("sales: 'properties.bootstrap.servers' is on this machine (localhost)");
-        assertThat(Files.exists(folder.resolve("Shop_2024.jar"))).isFalse();
+        assertThat(folder).isDirectoryNotContaining("glob:**.jar");
     }
 
-    private String write(String sql, FlinkDeployer.Wishes wishes) throws Exception {
-        var script = runtime.plan(Script.read(List.of(new SqlFile("Shop_2024.sql", sql)), Map.of()));
-        return new KubernetesFiles(runtime.userClasses(), harm -> false)
-                .write("Shop_2024", script, folder.resolve("Shop_2024.jar"), wishes, PLACES);
+    private String write(String sql, Wishes wishes) throws Exception {
+        Files.writeString(folder.resolve("Shop_2024.sql"), sql);
+        JobDeployer.Target target = new JobDeployer.Target(
+                folder,
+                "Shop_2024",
+                Set.of("Shop_2024"),
+                Map.of(),
+                List.of(),
+                new Addresses(wishes.bootstrapServers(), "http://registry"));
+        StringBuilder manifest = new StringBuilder();
+        try (JobOperation operation = JobOperation.begin(folder, text -> {})) {
+            JobDeployer.of(operation, target, runtime, text -> {}, harm -> false)
+                    .operator()
+                    .deploy(wishes, PLACES, folder, manifest::append);
+        }
+        return manifest.toString();
     }
 
     private static JsonNode schema() throws Exception {

@@ -28,7 +28,7 @@ class RequestFilesTest {
             Set.of("books"),
             List.of(),
             URI.create("http://flink:8081"),
-            new FlinkDeployer.Wishes("kafka:9092", null, 2, true),
+            new Wishes("kafka:9092", null, 2, true),
             "d",
             "s",
             new DeployRequest.Consent(true, List.of("rows are lost")),

@@ -27,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.flink.runtime.util.EnvironmentInformation;
@@ -365,10 +364,7 @@ final class SimulatedCluster implements SessionCluster {
 
     @Override
     public JobView job(String jobId) {
-        return ask(
-                "job",
-                jobId,
-                job -> new JobView(job.state, job.now == null, 0, 0, List.of(), List.of(), 0, 0, 0, List.of(), null));
+        return ask("job", jobId, job -> new JobView(job.state, job.now == null, 0, 0, 0, 0, null));
     }
 
     @Override
@@ -391,11 +387,6 @@ final class SimulatedCluster implements SessionCluster {
     @Override
     public String checkpointFolder() {
         return "checkpoints";
-    }
-
-    @Override
-    public OptionalLong savepointNumber(String jobId, String location) {
-        return OptionalLong.empty();
     }
 
     @Override

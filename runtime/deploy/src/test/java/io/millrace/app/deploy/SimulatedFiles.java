@@ -120,9 +120,7 @@ final class SimulatedFiles implements JobPlanner {
     }
 
     @Override
-    public @Nullable String obstacle(Set<String> named, Set<String> files, Supplier<List<String>> hosts) {
-        return null;
-    }
+    public void requireDeployable(Set<String> named, Set<String> files, Supplier<List<String>> hosts) {}
 
     @Override
     public void check(Map<String, PlannedScript> scripts, List<String> hosts) {}

@@ -1,6 +1,5 @@
 package io.millrace.app.check;
 
-import io.millrace.app.flink.FlinkPlan;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Serving;
@@ -13,7 +12,6 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.data.Secrets;
-import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
@@ -22,14 +20,12 @@ import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.catalog.ProjectPlanner;
-import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.names.Directive;
 import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions;
-import io.millrace.planner.text.NodePlaces;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
@@ -254,36 +250,21 @@ public final class OfflineProject {
     }
 
     /**
-     * After a {@link #check} without errors: what is found in each file that runs, as a job of its own.
+     * After a {@link #check} without errors: what is found in the pipelines.
      *
-     * @param inspectHosted gets the plans of its pipelines, and a position for its findings; returns nothing if the file would run as Flink SQL
-     * @param inspect then gets the file as one plan, to which other files' tables bring no watermarks
+     * @param inspect gets each plan, and a position for its findings
      */
-    public List<Diagnostic> checkAsJobs(
-            BiFunction<List<PlannedScript>, SqlPosition, Optional<List<Diagnostic>>> inspectHosted,
-            BiFunction<PlannedScript, SqlPosition, List<Diagnostic>> inspect) {
-        Map<ProjectFile, SqlPosition> jobs = new LinkedHashMap<>();
-        Map<ProjectFile, List<PlannedScript>> hosted = new HashMap<>();
-        for (Pipeline pipeline : catalog().pipelines()) {
-            if (!pipeline.statements().isEmpty()) {
-                jobs.putIfAbsent(pipeline.file(), pipeline.statements().get(0).position());
-                hosted.computeIfAbsent(pipeline.file(), first -> new ArrayList<>())
-                        .add(Objects.requireNonNull(plans.get(pipeline.name())));
-            }
-        }
-        Set<Diagnostic> found = new LinkedHashSet<>();
-        jobs.forEach((file, position) -> found.addAll(offline(() -> {
-            try {
-                Script script = Objects.requireNonNull(file.script());
-                return inspectHosted
-                        .apply(hosted.getOrDefault(file, List.of()), position)
-                        .orElseGet(() -> inspect.apply(
-                                StandaloneScript.plan(script, each -> Planner.plan(each, options)), position));
-            } catch (MillraceException e) {
-                return List.of(Diagnostic.error(e, position));
-            }
-        })));
-        return found.stream().sorted(Diagnostic.ORDER).toList();
+    public List<Diagnostic> checkPlans(BiFunction<PlannedScript, SqlPosition, List<Diagnostic>> inspect) {
+        return offline(() -> catalog().pipelines().stream()
+                .filter(pipeline -> !pipeline.statements().isEmpty())
+                .flatMap(pipeline -> inspect
+                        .apply(
+                                Objects.requireNonNull(plans.get(pipeline.name())),
+                                pipeline.statements().get(0).position())
+                        .stream())
+                .distinct()
+                .sorted(Diagnostic.ORDER)
+                .toList());
     }
 
     /** After {@link #plan}: the served tables by name, including the editable ones that no pipeline reads. */
@@ -368,15 +349,14 @@ public final class OfflineProject {
             script.statements().forEach(statement -> planned.add(statement.position()));
             return Planner.plan(script, options);
         };
-        ProjectPlanner planner =
-                new ProjectPlanner(catalog, planning, isThorough ? asInServer() : ProjectPlanner.Placement.TOGETHER);
+        ProjectPlanner planner = new ProjectPlanner(catalog, planning);
         for (Pipeline pipeline : catalog.pipelines()) {
             try {
                 if (!pipeline.statements().isEmpty()) {
                     PlannedScript script = planner.plan(pipeline);
                     plans.put(pipeline.name(), script);
                     if (isThorough) {
-                        checkPlan(planner, pipeline, script);
+                        checkPlan(pipeline, script);
                     }
                 } else if (isThorough || pipeline.file().error() != null) {
                     Planner.checkSyntax(planner.script(pipeline), options);
@@ -397,42 +377,11 @@ public final class OfflineProject {
         }
     }
 
-    private ProjectPlanner.Placement asInServer() {
-        return new ProjectPlanner.Placement() {
-            @Override
-            public boolean passesWatermarks(Pipeline pipeline, PlannedScript planned) {
-                return runtime.coverage(planned).stream().allMatch(NodeCoverage::isNative);
-            }
-        };
-    }
-
-    private void checkPlan(ProjectPlanner planner, Pipeline pipeline, PlannedScript script) {
+    private void checkPlan(Pipeline pipeline, PlannedScript script) {
         script.tables().stream().filter(PlannedTable::isServed).forEach(this::checkServed);
         PipelineAlerts.checkOptions(pipeline.name(), script);
         script.warnings().forEach(this::addWarning);
-        Optional<NodeCoverage> uncovered = runtime.coverage(script).stream()
-                .filter(node -> !node.isNative())
-                .findFirst();
-        if (uncovered.isEmpty()) {
-            return;
-        }
-        String reason = String.valueOf(uncovered.get().reason());
-        SqlPosition place = NodePlaces.find(
-                uncovered.get().node(),
-                reason,
-                pipeline.statements(),
-                planner.script(pipeline).statements());
-        try {
-            FlinkPlan.checkFallback(script, reason);
-            diagnostics.add(new Diagnostic(
-                    place,
-                    false,
-                    "Pipeline '" + pipeline.name() + "' runs on Flink, because the native engine does not support "
-                            + reason,
-                    "See 'millrace explain'."));
-        } catch (MillraceException e) {
-            addError(e, place);
-        }
+        runtime.check(script);
     }
 
     /** The server also creates those that no pipeline reads, and no plan has their defaults and constraints. */

@@ -85,7 +85,6 @@ final class GraphView {
                         labels.of(node),
                         labels.title(node),
                         kind(node),
-                        true,
                         own.rowsIn(),
                         own.rowsOut(),
                         own.lateRows() + lateRowsBefore(node, counters),

@@ -91,7 +91,6 @@ final class NativeRun implements RunningPipeline {
         long lateRows =
                 counters.nodes().stream().mapToLong(NodeCounters::lateRows).sum();
         return new RunSummary(
-                "native",
                 counters.rowsIn(),
                 counters.rowsOut(),
                 counters.deadLetters(),

@@ -119,6 +119,11 @@ public final class PipelineRuntime implements AutoCloseable {
         Planner.checkSyntax(script, plannerOptions);
     }
 
+    /** See {@link PipelineStarter#check}. */
+    public void check(PlannedScript script) {
+        starter.check(script);
+    }
+
     public List<NodeCoverage> coverage(PlannedScript script) {
         return starter.coverage(script);
     }
@@ -129,7 +134,7 @@ public final class PipelineRuntime implements AutoCloseable {
     }
 
     /**
-     * Which state of one version the next can take; null unless both run natively and the next resumes. It is null too if one of them
+     * Which state of one version the next can take; null unless the next resumes. It is null too if one of them
      * cannot be compiled here, as when a secret that it names is gone.
      */
     public @Nullable StateMapping map(PlannedScript old, PlannedScript next) {
@@ -163,7 +168,7 @@ public final class PipelineRuntime implements AutoCloseable {
                 .toList();
     }
 
-    /** The graph of a script that the native engine covers. */
+    /** The graph of a script that has passed {@link #check}. */
     Graph link(PlannedScript script) {
         return starter.link(script);
     }
@@ -178,37 +183,25 @@ public final class PipelineRuntime implements AutoCloseable {
     }
 
     /** Starts a pipeline whose dead letters are kept in the log. */
-    public RunningPipeline start(String name, PlannedScript script, EngineChoice engine, int workers) {
-        return start(name, script, engine, workers, ConnectorSet.deadLetters(bootstrapServers, name));
+    public RunningPipeline start(String name, PlannedScript script, int workers) {
+        return start(name, script, workers, ConnectorSet.deadLetters(bootstrapServers, name));
     }
 
     /** The same; it goes on where it was when it ran last, and keeps its state for the next time. */
     public RunningPipeline resume(
-            String name,
-            PlannedScript script,
-            EngineChoice engine,
-            int workers,
-            PipelineStates states,
-            PipelineStarter.Place place) {
-        return starter.start(
-                name, script, engine, workers, ConnectorSet.deadLetters(bootstrapServers, name), states, place);
+            String name, PlannedScript script, int workers, PipelineStates states, PipelineStarter.Place place) {
+        return starter.start(name, script, workers, ConnectorSet.deadLetters(bootstrapServers, name), states, place);
     }
 
     /** @param deadLetters takes what could not be read or written; closed with the pipeline */
     public RunningPipeline resume(
-            String name,
-            PlannedScript script,
-            EngineChoice engine,
-            int workers,
-            DeadLetters deadLetters,
-            PipelineStates states) {
-        return starter.start(name, script, engine, workers, deadLetters, states, PipelineStarter.Place.ALONE);
+            String name, PlannedScript script, int workers, DeadLetters deadLetters, PipelineStates states) {
+        return starter.start(name, script, workers, deadLetters, states, PipelineStarter.Place.ALONE);
     }
 
     /** @param deadLetters takes what could not be read or written; closed with the pipeline */
-    public RunningPipeline start(
-            String name, PlannedScript script, EngineChoice engine, int workers, DeadLetters deadLetters) {
-        return starter.start(name, script, engine, workers, deadLetters, null, PipelineStarter.Place.ALONE);
+    public RunningPipeline start(String name, PlannedScript script, int workers, DeadLetters deadLetters) {
+        return starter.start(name, script, workers, deadLetters, null, PipelineStarter.Place.ALONE);
     }
 
     /**

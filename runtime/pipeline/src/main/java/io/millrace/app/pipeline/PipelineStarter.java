@@ -1,8 +1,7 @@
 package io.millrace.app.pipeline;
 
-import io.millrace.app.flink.FlinkPlan;
-import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.data.NotNativeException;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.change.GraphVersion;
@@ -18,7 +17,6 @@ import io.millrace.engine.run.StandbyReplica;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.Plan;
-import io.millrace.planner.analysis.RepeatedEvents;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlWarning;
 import java.io.IOException;
@@ -33,7 +31,7 @@ import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.jspecify.annotations.Nullable;
 
-/** Starts planned scripts on the engine that is asked for, or the one that can run them. */
+/** Compiles planned scripts into graphs, and starts them. */
 public final class PipelineStarter {
     private static final List<String> FLINKS_STATE =
             List.of("execution.checkpointing.", "execution.state-recovery.", "state.");
@@ -59,31 +57,44 @@ public final class PipelineStarter {
      * Where a version of a pipeline comes.
      *
      * @param isBeside whether another one runs, from which it takes over
-     * @param beforeFlink called before it runs on Flink, which writes over what is in its served tables
+     *
      * @param alignment how it agrees with the other pipelines of its project; null if it need not
      * @param transitions null if no other version precedes or follows it
      */
     public record Place(
             boolean isBeside,
-            Runnable beforeFlink,
+
             @Nullable Alignment alignment,
             @Nullable StateTransitions transitions) {
-        public static final Place ALONE = new Place(false, () -> {}, null, null);
+        public static final Place ALONE = new Place(false, null, null);
     }
 
-    /** What the native engine makes of every node of a script's plan. */
+    /** @throws MillraceException if a table has wrong options, or the plan has something that the engine does not support */
+    public void check(PlannedScript script) {
+        requireSupported(compiled(script), script);
+    }
+
+    private static void requireSupported(GraphCompiler compiler, PlannedScript script) {
+        for (NodeCoverage each : compiler.coverage()) {
+            NotNativeException refusal = each.refusal();
+            if (refusal != null) {
+
+                throw new ScriptPlaces(compiler.plan(), script).error(each.node(), refusal);
+            }
+        }
+    }
+
+    /** What the engine makes of every node of a script's plan. */
     public List<NodeCoverage> coverage(PlannedScript script) {
         return compiled(script).coverage();
     }
 
-    /** The operators whose work for one change grows with their input; none for a script that Flink runs. */
+    /** The operators whose work for one change grows with their input. */
     public List<OperatorCost> costs(PlannedScript script) {
         FunctionClasses functions = functions(script);
         Plan plan = StoredPlan.toRun(script, functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
-            if (!compiler.coverage().stream().allMatch(NodeCoverage::isNative)) {
-                return List.of();
-            }
+            requireSupported(compiler, script);
             Graph graph = compiler.link();
             graph.close();
             ScriptPlaces places = new ScriptPlaces(compiler.plan(), script);
@@ -103,7 +114,7 @@ public final class PipelineStarter {
         }
     }
 
-    /** A script compiled for comparison with another version; empty if it does not run on the native engine. */
+    /** A script compiled for comparison with another version; empty if the engine does not support it. */
     Optional<GraphVersion> version(PlannedScript script) {
         return version(script, List.of(), List.of());
     }
@@ -131,13 +142,12 @@ public final class PipelineStarter {
     public RunningPipeline start(
             String name,
             PlannedScript newest,
-            EngineChoice engine,
             int workers,
             DeadLetters deadLetters,
             @Nullable PipelineStates states,
             Place place) {
         PlannedScript script = newest;
-        if (states != null && engine != EngineChoice.FLINK) {
+        if (states != null) {
             script = place.transitions() == null
                     ? states.withAnyStoredPlan(name, newest)
                     : states.withStoredPlan(name, newest);
@@ -148,51 +158,29 @@ public final class PipelineStarter {
             }
         }
         SqlWarning.aboutResults(newest.warnings()).forEach(warning -> terminal.say(warning.render()));
-        if (engine == EngineChoice.FLINK) {
-            beforeFlink(name, script, states, place);
-            return flink(name, script, workers, "asked for", deadLetters);
-        }
+
         FunctionClasses functions = functions(script);
         String json = states == null ? script.planJson() : states.withStartOffsets(name, script.planJson());
         Plan plan = StoredPlan.toRun(
                 json.equals(script.planJson()) ? script : script.withPlan(json), functions.classLoader());
-        List<NodeCoverage> uncovered;
+
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
-            uncovered = compiler.coverage().stream()
-                    .filter(node -> !node.isNative())
-                    .toList();
-            if (uncovered.isEmpty()) {
-                sayWhatIsNotNeeded(name, script);
-                DeadLetters placed =
-                        InferredMisfits.guarding(new PlacedDeadLetters(deadLetters, script.files()), script);
-                if (place.transitions() != null) {
-                    place.transitions().checkDeliveries(name, script, this::link);
-                }
-                Graph graph = compiler.link();
-                // Last: the folder with the state is taken, and given back by the pipeline.
-                PipelineSettings settings = PipelineSettings.of(workers, placed)
-                        .withMiniBatch(MiniBatch.of(plan, Configuration.fromMap(script.configuration())))
-                        .withAlignment(place.alignment())
-                        .withState(states == null ? null : openState(name, script, graph, states, place));
-                GraphView view =
-                        new GraphView(graph, compiler.plan(), script, new EventTimes(plan, script.configuration()));
-                return new NativeRun(name, graph, view, ScriptGraphs.alertTables(script), settings);
+            requireSupported(compiler, script);
+            sayWhatIsNotNeeded(name, script);
+            DeadLetters placed = InferredMisfits.guarding(new PlacedDeadLetters(deadLetters, script.files()), script);
+            if (place.transitions() != null) {
+                place.transitions().checkDeliveries(name, script, this::link);
             }
+            Graph graph = compiler.link();
+            // Last: the folder with the state is taken, and given back by the pipeline.
+            PipelineSettings settings = PipelineSettings.of(workers, placed)
+                    .withMiniBatch(MiniBatch.of(plan, Configuration.fromMap(script.configuration())))
+                    .withAlignment(place.alignment())
+                    .withState(states == null ? null : openState(name, script, graph, states, place));
+            GraphView view =
+                    new GraphView(graph, compiler.plan(), script, new EventTimes(plan, script.configuration()));
+            return new NativeRun(name, graph, view, ScriptGraphs.alertTables(script), settings);
         }
-        NodeCoverage first = uncovered.get(0);
-        String reason = first.reason() + (uncovered.size() == 1 ? "" : ", and " + (uncovered.size() - 1) + " more");
-        if (engine == EngineChoice.NATIVE) {
-            throw new MillraceException(
-                    ErrorCode.USAGE,
-                    "The native engine does not run this plan: " + reason + " (node "
-                            + first.node().id() + ": " + first.node().description() + ")",
-                    "Use --engine auto to run it on Flink in this process, or see millrace explain.",
-                    null);
-        }
-        FlinkPlan.checkFallback(script, reason);
-        beforeFlink(name, script, states, place);
-        terminal.say(name + " runs on Flink in this process: the native engine does not support " + reason + ".");
-        return flink(name, script, workers, reason, deadLetters);
     }
 
     private @Nullable StateSettings openState(
@@ -208,7 +196,7 @@ public final class PipelineStarter {
         return state == null || outputs == null ? state : state.withOutputs(outputs);
     }
 
-    /** The graph of a script that the native engine covers. */
+    /** The graph of a script that has passed {@link #check}. */
     Graph link(PlannedScript script) {
         return link(script, UnaryOperator.identity());
     }
@@ -220,14 +208,6 @@ public final class PipelineStarter {
     /** Follows the state that another process keeps in a folder. */
     StandbyReplica follow(String name, PlannedScript script, Path folder, int workers) throws IOException {
         return StandbyReplica.start(name, link(script), folder, workers);
-    }
-
-    private static void beforeFlink(String name, PlannedScript script, @Nullable PipelineStates states, Place place) {
-        FlinkPlan.check(script);
-        if (states != null) {
-            states.beginOnFlink(name, script);
-        }
-        place.beforeFlink().run();
     }
 
     /** Settings for how Flink keeps state have nothing to set here, but for how often. */
@@ -249,12 +229,5 @@ public final class PipelineStarter {
 
     private GraphCompiler prepare(PlannedScript script, Plan plan, FunctionClasses functions) {
         return ScriptGraphs.prepare(script, Map.of(), plan, functions, connectors.get());
-    }
-
-    private RunningPipeline flink(
-            String name, PlannedScript script, int workers, String reason, DeadLetters deadLetters) {
-        RepeatedEvents.onFlink(script).ifPresent(clause -> terminal.say(name + ": on Flink, " + clause + "."));
-        return new MiniClusterRun(
-                name, script, workers, userClasses, reason, ScriptGraphs.alertTables(script), deadLetters);
     }
 }

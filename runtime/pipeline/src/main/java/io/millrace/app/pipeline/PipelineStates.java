@@ -602,16 +602,6 @@ public final class PipelineStates {
         setKnownLineages(pipeline, KnownLineages.ANY);
     }
 
-    /** A version runs on Flink: it keeps no state here, and writes over what others go on from. Only what they are is kept. */
-    void beginOnFlink(String pipeline, PlannedScript script) {
-        PipelineFolder folder = of(pipeline);
-        folder.change(() -> {
-            beginWithPlan(pipeline, script);
-            versions(pipeline).all().forEach(folder::dropState);
-            folder.update(manifest -> manifest.withDelivered(List.of()));
-        });
-    }
-
     void begin(String pipeline, PipelineVersions versions) {
         requireWritable();
         of(pipeline).begin(versions);

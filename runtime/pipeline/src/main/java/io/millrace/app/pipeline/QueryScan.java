@@ -10,7 +10,6 @@ import io.millrace.dataflow.SourceReader;
 import io.millrace.engine.NativePipeline;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
-import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.ShadowMemory;
 import io.millrace.plan.json.CompiledPlanJson;
@@ -90,12 +89,7 @@ public final class QueryScan implements Scannable.Scan {
         this.reader = reader;
         this.onClose = onClose;
         PlannedScript bounded = untilNow(query, runtime.traits());
-        if (!runtime.coverage(bounded).stream().allMatch(NodeCoverage::isNative)) {
-            throw new SqlFailure(
-                    SqlState.NOT_SUPPORTED,
-                    "\"" + name + "\" runs only on Flink, so it cannot be computed for a query",
-                    "Read it with 'millrace sql', or through a materialized view.");
-        }
+        runtime.check(bounded);
         ProjectRelations.TransactionRows transaction = reader.transaction();
         Graph linked = runtime.link(
                 bounded, all -> transaction == null ? all : new TransactionSources(all, transaction, reader.warn()));

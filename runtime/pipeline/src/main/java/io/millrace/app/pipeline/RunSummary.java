@@ -6,15 +6,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a run did, as {@code --summary} writes it.
  *
- * @param engine {@code native} or {@code flink}
+ *
  * @param elapsedMillis from the start of the pipeline to its end
  * @param cpuMillis CPU time of the whole process in that time, all threads
- * @param epochs epochs committed (checkpoints, on Flink)
+ * @param epochs epochs committed
  * @param latencyP50Millis from when an event was written to the log to when what it led to was delivered; null if the
  *     engine does not measure it
  */
 public record RunSummary(
-        String engine,
         @JsonProperty("rows_in") long rowsIn,
         @JsonProperty("rows_out") long rowsOut,
         @JsonProperty("dead_letters") long deadLetters,

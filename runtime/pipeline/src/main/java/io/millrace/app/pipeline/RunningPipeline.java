@@ -5,7 +5,6 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A pipeline that runs, on either engine. */
@@ -49,15 +48,6 @@ public interface RunningPipeline extends AutoCloseable {
     /** Whether readers see what it writes. */
     default boolean isShown() {
         return true;
-    }
-
-    /**
-     * A condition that holds once it has committed the results of all events that its sources have now. For one thread.
-     *
-     * @return null on the native engine, where its timeline tells that
-     */
-    default @Nullable BooleanSupplier presentInputRead() {
-        return null;
     }
 
     /** Has a snapshot taken of all that is committed, and waits for it unless the pipeline is stalled. */

@@ -2,9 +2,6 @@ package io.millrace.app.pipeline;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.app.flink.FlinkPlan;
-import io.millrace.app.flink.KafkaScan;
-import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.connect.kafka.TopicPosition;
 import io.millrace.engine.recovery.UnusableStateException;
@@ -13,9 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
- * Where the sources of a pipeline start when it comes back from a cluster. They are kept in {@code start-offsets.json} in the pipeline's
+ * Where the sources of a pipeline start when it has come back from a job of Flink SQL. Only earlier releases write them. They are kept in {@code start-offsets.json} in the pipeline's
  * folder until it has a snapshot. They cannot be part of the stored plan, whose text names the state.
  *
  * @param tables by name
@@ -23,16 +21,13 @@ import java.util.Map;
 public record StartOffsets(int version, Map<String, TopicPosition> tables) {
     private static final int VERSION = 1;
     private static final String FILE = "start-offsets.json";
+    private static final Pattern WITHOUT_STATE = Pattern.compile(
+            "stream-exec-(async-calc|calc|correlate|drop-update-before|exchange|expand|lookup-join|mini-batch-assigner|sink|table-source-scan|union|watermark-assigner)");
 
-    /** @param folder that of the pipeline, which has no state */
-    public static void save(Path folder, Map<String, TopicPosition> tables) throws IOException {
-        Files.createDirectories(folder);
-        AtomicFile.write(folder.resolve(FILE), Json.mapper().writeValueAsBytes(new StartOffsets(VERSION, tables)));
-    }
-
-    /** Whether a pipeline has offsets, which it may not have used yet. */
-    public static boolean areIn(Path folder) {
-        return Files.exists(folder.resolve(FILE));
+    private static boolean isStateless(CompiledPlanJson plan) {
+        return plan.nodes().stream()
+                .allMatch(node -> node.path("state").isEmpty()
+                        && WITHOUT_STATE.matcher(CompiledPlanJson.type(node)).matches());
     }
 
     /**
@@ -62,7 +57,7 @@ public record StartOffsets(int version, Map<String, TopicPosition> tables) {
     }
 
     private String applyTo(String planJson, Path file) {
-        if (!KafkaScan.canContinue(planJson)) {
+        if (!isStateless(CompiledPlanJson.parse(planJson))) {
             throw new UnusableStateException(
                     "The pipeline was to continue where its job on the cluster stopped, but its SQL has changed since, and needs earlier events",
                     "Undo the change, or delete " + file + " to read all input again.",
@@ -71,7 +66,8 @@ public record StartOffsets(int version, Map<String, TopicPosition> tables) {
         CompiledPlanJson plan = CompiledPlanJson.parseExact(planJson);
         for (JsonNode node : plan.nodes()) {
             JsonNode table = CompiledPlanJson.sourceTable(node);
-            TopicPosition position = tables.get(FlinkPlan.nameOf(table));
+            TopicPosition position =
+                    tables.get(table.path("identifier").asText().replaceAll("^.*`\\.`|`", ""));
             if (position != null
                     && CompiledPlanJson.optionsOf(table) instanceof ObjectNode options
                     && options.path("topic").asText(position.topic()).strip().equals(position.topic())) {

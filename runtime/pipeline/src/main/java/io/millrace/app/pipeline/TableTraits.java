@@ -89,12 +89,6 @@ public final class TableTraits {
         return connector == null ? !table.primaryKey().isEmpty() : connector.isIdempotent(definition(table));
     }
 
-    /** See {@link Connector#repeatsRowsOnlyOnFlink}. */
-    public boolean repeatsRowsOnlyOnFlink(PlannedTable table) {
-        Connector connector = connector(table);
-        return connector != null && connector.repeatsRowsOnlyOnFlink(definition(table));
-    }
-
     /** See {@link Connector#gathersKeyedRows}. */
     boolean gathersRows(PlannedTable table) {
         Connector connector = connector(table);

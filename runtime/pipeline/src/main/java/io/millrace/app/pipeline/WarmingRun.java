@@ -5,7 +5,6 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.Freshness;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,11 +67,6 @@ public final class WarmingRun implements RunningPipeline {
     @Override
     public @Nullable Resumed resumed() {
         return run.resumed();
-    }
-
-    @Override
-    public @Nullable BooleanSupplier presentInputRead() {
-        return run.presentInputRead();
     }
 
     @Override

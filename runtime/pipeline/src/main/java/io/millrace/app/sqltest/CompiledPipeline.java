@@ -90,7 +90,7 @@ final class CompiledPipeline {
         for (NodeCoverage each : coverage) {
             planNodes.put(each.node().id(), each.node());
             if (!each.isNative()) {
-                throw untestable("it runs on Flink, because the native engine does not support " + each.reason());
+                throw untestable("Millrace does not support " + each.reason());
             } else if (each.node() instanceof VectorSearch || each.node() instanceof DeltaJoin) {
                 throw untestable("a test cannot replace the table of a vector search or a delta join");
             }
@@ -146,7 +146,7 @@ final class CompiledPipeline {
             try {
                 real.createSink(request).close(); // The compiler learns from its error that it takes no updates.
             } catch (NotNativeException e) {
-                // Flink would write it, which makes no difference to its rows.
+                // 'millrace check' reports it. It makes no difference to the rows.
             }
             return new OutputTable(tables.written(request.table().identifier()), request);
         }

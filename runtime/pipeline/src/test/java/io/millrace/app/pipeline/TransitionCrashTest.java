@@ -122,7 +122,6 @@ class TransitionCrashTest {
                             removed.markRemoved(NAME, 1);
                             removed.deleteState(NAME);
                         })),
-                new Change("begin on Flink", states -> states.beginOnFlink(NAME, third)),
                 new Change("delete", states -> states.delete(NAME)));
     }
 

@@ -138,7 +138,7 @@ public final class Standby implements AutoCloseable {
         PlannedScript script = folder == null ? null : project.states().scriptOf(name, folder);
         if (script != null) {
             factory.showFollowed(name, script.tables());
-            if (Files.exists(folder.resolve(StateFolder.LINEAGE))) { // else it runs on Flink
+            if (Files.exists(folder.resolve(StateFolder.LINEAGE))) { // else it has not started yet
                 pipeline.replica = runtime.follow(name, script, folder, project.workers());
             }
         }

@@ -1,6 +1,5 @@
 package io.millrace.server.change;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.TopicInfo;
 import io.millrace.backbone.Topics;
@@ -71,8 +70,7 @@ public final class AppendOnlyTables {
         if (tables.isEmpty()) {
             return null;
         }
-        // Flink keeps no state in this process, so a pipeline on it reads its other sources again at every start, and
-        // says so.
+
         return script.sources().stream()
                 .filter(source -> traits.isInKafka(source))
                 .map(source -> history.loss(source, script))
@@ -214,10 +212,7 @@ public final class AppendOnlyTables {
         return replaced;
     }
 
-    /** Flink keeps no state here, so a pipeline on it computes its rows again at every start. */
     public boolean resumes(String pipeline, PlannedScript script) {
-        return project.engine() != EngineChoice.FLINK
-                && project.states().has(pipeline, script)
-                && project.states().hasResumableState(pipeline, script, traits);
+        return project.states().has(pipeline, script) && project.states().hasResumableState(pipeline, script, traits);
     }
 }

@@ -187,9 +187,8 @@ public final class HistoryRule {
     }
 
     private static Harms of(VersionChange change, @Nullable String loss) {
-        Harms harms = Harms.of(loss, change.repeatedLogs())
+        return Harms.of(loss, change.repeatedLogs())
                 .and(change.uncorrectedTables(), "rows that only the old SQL produced would stay in %s");
-        return harms.isEmpty() ? new Harms(null, change.harmsOnFlink()) : harms;
     }
 
     /**

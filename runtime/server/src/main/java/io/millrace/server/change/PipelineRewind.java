@@ -1,6 +1,5 @@
 package io.millrace.server.change;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.change.RefillPlan;
@@ -59,11 +58,9 @@ public final class PipelineRewind implements RefillPlan.Tables {
         this.request = request;
         this.destinations = context.transitions().destinations(script);
         this.point = findPoint();
-        StateMapping found = context.project().engine() == EngineChoice.FLINK
-                ? null
-                : context.runtime().map(context.transitions().scriptOf(pipeline, point), script);
+        StateMapping found = context.runtime().map(context.transitions().scriptOf(pipeline, point), script);
         if (found == null) {
-            throw refusal("both its present SQL and that of the point must run on the native engine", null);
+            throw refusal("the state of the point does not fit its present SQL", null);
         }
         this.mapping = found;
         InputProgress progress = context.transitions().progress(pipeline, point.folder());
@@ -83,7 +80,7 @@ public final class PipelineRewind implements RefillPlan.Tables {
         if (points.isEmpty()) {
             throw refusal(
                     "it has no retained point",
-                    "Points are kept for pipelines on the native engine that resume from their state, unless '"
+                    "Points are kept for pipelines that resume from their state, unless '"
                             + RewindOptions.RETENTION.key() + "' is 0.");
         }
         return points.stream()

@@ -1,31 +1,28 @@
 package io.millrace.server.change;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.BrokerException;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.change.StateMapping;
-import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.server.project.Project;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 
 /** What is lost, repeated or left behind when a script that has run starts again without state, and nothing corrects its sinks. */
 public final class RebuildHarms {
     private final PipelineRuntime runtime;
-    private final Project project;
+
     private final SourceHistory history;
 
     public RebuildHarms(PipelineRuntime runtime, Project project) {
         this.runtime = runtime;
-        this.project = project;
+
         this.history = new SourceHistory(project, runtime.traits());
     }
 
@@ -87,30 +84,5 @@ public final class RebuildHarms {
     /** Whether a sink collects rows, as opposed to a table that equals its query. */
     public boolean isLog(PlannedTable sink, Set<String> maintained) {
         return !runtime.traits().isIdempotent(sink) && !(sink.isServed() && maintained.contains(sink.name()));
-    }
-
-    /** The harms of an edit if the old version runs on Flink in this process, where it has no state to pass on; else none. */
-    List<String> ofEditOnFlink(PlannedScript old, PlannedScript wanted, Set<String> maintained) {
-        return runsOnFlink(old) ? of(wanted, maintained) : List.of();
-    }
-
-    private boolean runsOnFlink(PlannedScript script) {
-        try {
-            return project.engine() == EngineChoice.FLINK
-                    || !runtime.coverage(script).stream().allMatch(NodeCoverage::isNative);
-        } catch (MillraceException e) {
-            return false; // it cannot run at all, as when a secret that it names is gone
-        }
-    }
-
-    /** What to tell the user when a pipeline that has run starts again on Flink in this process; empty if that does no harm. */
-    public Optional<String> warningOfRestartOnFlink(String pipeline, PlannedScript script, Set<String> maintained) {
-        List<String> harms = of(script, maintained);
-        return harms.isEmpty()
-                ? Optional.empty()
-                : Optional.of("Warning: " + pipeline
-                        + " restarts from scratch, because Flink keeps no state in this process: "
-                        + String.join("; ", harms).replace(" would ", " will ")
-                        + ". On the native engine or a cluster ('millrace deploy'), it resumes.");
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.server.change;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.KnownLineages;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.RestartPolicy;
@@ -8,7 +7,6 @@ import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.Topics;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.recovery.StoredProgress;
 import io.millrace.engine.recovery.StoredProgress.LastEpoch;
 import io.millrace.plan.OnChange;
@@ -103,14 +101,10 @@ public final class StateCheck {
                             project.states().knownLineages(name),
                             states(name))
                     : null;
-            return doubt != null && isNative(script) ? doubt.reason() : null;
+            return doubt != null ? doubt.reason() : null;
         } catch (IOException e) {
             throw failure(name, e);
         }
-    }
-
-    private boolean isNative(PlannedScript script) {
-        return runtime.coverage(script).stream().allMatch(NodeCoverage::isNative);
     }
 
     /** Fails if the pipeline has to wait. */
@@ -189,8 +183,7 @@ public final class StateCheck {
     }
 
     private boolean applies(PlannedScript script) {
-        return project.engine() != EngineChoice.FLINK
-                && RestartPolicy.of(script, runtime.traits()).resumes()
+        return RestartPolicy.of(script, runtime.traits()).resumes()
                 && !sinks(script).isEmpty()
                 && runtime.brokers(script).contains(project.bootstrapServers());
     }
@@ -222,9 +215,9 @@ public final class StateCheck {
             KnownLineages known = project.states().knownLineages(name);
             Map<Path, LastEpoch> states = states(name);
             Doubt doubt = doubt(name, delivered, known, states);
-            boolean waits = doubt != null && isNative(script);
+
             unchecked.remove(name);
-            if (doubt != null && waits) {
+            if (doubt != null) {
                 doubts.put(name, doubt);
                 return doubt.reason();
             }
@@ -243,7 +236,7 @@ public final class StateCheck {
             String name, DeliveredEpochs delivered, @Nullable KnownLineages known, Map<Path, LastEpoch> states)
             throws IOException {
         Path current = project.states().folderOf(name).orElse(null);
-        // A version on Flink has a folder too, with its plan.
+        // A version that has no state yet has a folder too, with its plan.
         boolean isGone = current == null
                 ? known == null && states.isEmpty()
                 : entries(current).isEmpty();

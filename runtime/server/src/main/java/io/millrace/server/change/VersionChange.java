@@ -1,6 +1,5 @@
 package io.millrace.server.change;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.app.pipeline.StateTransitions;
@@ -11,7 +10,6 @@ import io.millrace.engine.change.LogContinuity;
 import io.millrace.engine.change.RefillPlan;
 import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.delivery.Destination;
-import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.recovery.InputProgress;
 import io.millrace.engine.recovery.SourceMove;
 import io.millrace.planner.result.PlannedScript;
@@ -41,7 +39,7 @@ public final class VersionChange implements RefillPlan.Tables {
     private final Set<String> maintained;
     private final Set<String> inheritedLogs;
     private final boolean hasState;
-    private final boolean isNative;
+
     private final @Nullable StateMapping mapping;
     private final Map<String, Destination.Kind> kinds = new TreeMap<>();
 
@@ -123,10 +121,7 @@ public final class VersionChange implements RefillPlan.Tables {
         this.maintained = maintained;
         this.inheritedLogs = inheritedLogs;
         this.hasState = context.project().states().hasResumableState(pipeline, old, traits());
-        boolean allowsNative = context.project().engine() != EngineChoice.FLINK;
-        this.mapping = hasState && allowsNative ? mappings.get() : null;
-        this.isNative = mapping != null
-                || (allowsNative && context.runtime().coverage(wanted).stream().allMatch(NodeCoverage::isNative));
+        this.mapping = hasState ? mappings.get() : null;
         context.transitions().destinations(wanted).forEach(each -> kinds.put(each.table(), each.kind()));
         continued.addAll(context.transitions().continuedLogs(pipeline, wanted));
         this.returning = new TreeSet<>(context.transitions().returningLogs(pipeline, wanted));
@@ -173,8 +168,8 @@ public final class VersionChange implements RefillPlan.Tables {
     }
 
     private boolean canContinue(String table, @Nullable RefillPlan hoped) {
-        if (!isNative || hoped == null) {
-            return isNative;
+        if (hoped == null) {
+            return true;
         }
         PlannedTable sink = sink(table);
         // Whoever reads a changelog would get retractions of rows that it never had.
@@ -293,10 +288,7 @@ public final class VersionChange implements RefillPlan.Tables {
     /** Whether a rebuild can run while the old version still does. */
     boolean canRunBeside() {
         RestartPolicy policy = RestartPolicy.of(wanted, traits());
-        if (!isNative
-                || !copied.isEmpty()
-                || hasRenamedSources()
-                || wanted.sinks().stream().anyMatch(this::changesKey)) {
+        if (!copied.isEmpty() || hasRenamedSources() || wanted.sinks().stream().anyMatch(this::changesKey)) {
             return false;
         } else if (policy.allowsShadow()) {
             return true;
@@ -424,24 +416,17 @@ public final class VersionChange implements RefillPlan.Tables {
                 .filter(sink -> sink.kind() == Destination.Kind.KEYED
                         && before.stream().anyMatch(its -> its.table().equals(sink.table()) && its.isSamePlace(sink)))
                 .map(Destination::table)
-                .filter(table -> mapping == null
-                        ? !isNative
-                        : !mapping.isUnchanged(table) && !(mapping.hasSameKey(table) && hasJournal(table)))
+                .filter(table -> mapping != null
+                        && !mapping.isUnchanged(table)
+                        && !(mapping.hasSameKey(table) && hasJournal(table)))
                 .toList();
-    }
-
-    /** What a rebuild would lose or repeat because the old version runs on Flink, which leaves neither state nor positions. */
-    List<String> harmsOnFlink() {
-        return hasState
-                ? List.of()
-                : new RebuildHarms(context.runtime(), context.project()).ofEditOnFlink(old, wanted, maintained);
     }
 
     /** Why the new SQL cannot apply from now on with this state; null if it can. */
     @Nullable
     String keepStateObstacle(@Nullable StateMapping kept) {
         if (kept == null) {
-            return "both versions must run on the native engine, and the old one must have state";
+            return "the old version has no state that the new one can take";
         }
         for (PlannedTable table : wanted.sinks()) {
             if (old.sinks().stream()

@@ -105,7 +105,7 @@ final class DuckDbComparison {
                         .anyMatch(state -> state.ttlMillis() > 0);
     }
 
-    /** By name. A table whose writer has no points, such as one on Flink, is missing. */
+    /** By name. A table whose writer has no points is missing. */
     private Map<String, TableMoment> atOnePoint(Map<String, ServedTable> byTopic) throws InterruptedException {
         Timeline timeline = factory.graph().timeline();
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

@@ -114,9 +114,7 @@ public final class ProjectChecks {
                                 : "its connector does not read rows back");
             }
             PipelineStatus status = requireSteady(pipeline, script);
-            if (status.engine() != PipelineStatus.Engine.NATIVE && !isHosted(pipeline)) {
-                return Finding.unverifiable("its pipeline runs on Flink");
-            }
+
             ImportedViewComparison database = factory.servedTables()
                     .find(table.name())
                     .filter(any -> table.isServed())

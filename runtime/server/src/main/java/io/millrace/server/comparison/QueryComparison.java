@@ -9,7 +9,6 @@ import io.millrace.app.pipeline.TableTraits;
 import io.millrace.app.verify.TableCheck.Finding;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.engine.align.Read;
-import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.recovery.InputProgress;
 import io.millrace.engine.recovery.StoredProgress;
 import io.millrace.engine.run.Alignment;
@@ -83,9 +82,8 @@ final class QueryComparison {
         if (fresh == null) {
             return Finding.unverifiable(
                     "the SQL of the version that runs cannot be planned again; see 'millrace status'");
-        } else if (!tableNames(script.sources()).containsAll(tableNames(fresh.sources()))
-                || !context.runtime().coverage(fresh).stream().allMatch(NodeCoverage::isNative)) {
-            return Finding.unverifiable("a fresh plan of its query reads other tables, or runs on Flink");
+        } else if (!tableNames(script.sources()).containsAll(tableNames(fresh.sources()))) {
+            return Finding.unverifiable("a fresh plan of its query reads other tables");
         } else if (context.runtime().functionJars().mismatch(pipeline, script) != null) {
             return Finding.unverifiable("the jar of one of its functions has changed since it started");
         }

@@ -1,6 +1,5 @@
 package io.millrace.server.control;
 
-import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.engine.align.Timeline;
 import io.millrace.server.project.ProjectGraph;
 import io.millrace.server.project.ProjectGraph.Topics;
@@ -50,9 +49,6 @@ final class LocalLayers implements RemoteRebuilds.Local {
         Timeline timeline = graph.timeline();
         if (!graph.isShown(pipeline)) {
             return null;
-        } else if (written.stream().anyMatch(topic -> timeline.writerOf(topic) == null)) { // it runs on Flink
-            RunningPipeline run = factory.starts().currentRun(pipeline);
-            return run == null ? null : run.presentInputRead();
         }
         try {
             return timeline.read(written).acknowledged();

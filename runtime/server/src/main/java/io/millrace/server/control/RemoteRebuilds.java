@@ -52,7 +52,7 @@ final class RemoteRebuilds {
         @Nullable
         Object runOf(String pipeline);
 
-        /** See {@link RemotePipelines#presentInputRead}; null while the pipeline does not run. */
+        /** Says when the pipeline's tables include all input that is there now; null while the pipeline does not run. */
         @Nullable
         BooleanSupplier presentInputRead(String pipeline, Set<String> written);
     }
@@ -106,7 +106,7 @@ final class RemoteRebuilds {
 
     private Set<String> written(String pipeline) {
         Topics topics = layers.get(pipeline);
-        // A pipeline that is moving between the engines is in neither for a moment.
+        // A pipeline that is moving to or from a cluster is in neither place for a moment.
         return topics == null ? holds.dependents().getOrDefault(pipeline, Set.of()) : topics.written();
     }
 
@@ -168,13 +168,10 @@ final class RemoteRebuilds {
     }
 
     private boolean hasReadInput(String pipeline) {
-        boolean isRemote = elsewhere.has(pipeline) && !elsewhere.hosted().containsKey(pipeline);
-        Object run = isRemote ? elsewhere : here.runOf(pipeline);
+        Object run = here.runOf(pipeline);
         LastInput input = lastInput.get(pipeline);
         if (input == null || !Objects.equals(input.run(), run)) {
-            BooleanSupplier isRead = isRemote
-                    ? elsewhere.presentInputRead(pipeline)
-                    : here.presentInputRead(pipeline, written(pipeline));
+            BooleanSupplier isRead = here.presentInputRead(pipeline, written(pipeline));
             if (isRead == null) {
                 return false;
             }

@@ -68,11 +68,6 @@ final class DeployedRelations {
             String path = pipeline.file().path();
             if (draft.droppedFiles.contains(path) && plans.hosted().containsKey(pipeline.name())) {
                 affected.add(pipeline.name());
-            } else if (draft.droppedFiles.contains(path) && isFlinkSql(path)) {
-                throw new SqlFailure(
-                        SqlState.NOT_SUPPORTED,
-                        path + " is deployed as Flink SQL, so what it defines cannot be dropped or renamed",
-                        "Run 'millrace deploy --to here' for that job, repeat the statement, and deploy again.");
             }
         }
         plans.hosted().forEach((pipeline, deployed) -> {
@@ -84,12 +79,6 @@ final class DeployedRelations {
             }
         });
         return affected;
-    }
-
-    private boolean isFlinkSql(String path) {
-        return plans.remoteFiles().contains(path)
-                && plans.hosted().values().stream()
-                        .noneMatch(each -> each.files().contains(ProjectFiles.pipelineName(path)));
     }
 
     /** By pipeline, those that write its tables under their new names, with their files. */

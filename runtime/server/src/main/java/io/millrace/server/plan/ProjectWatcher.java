@@ -183,13 +183,10 @@ public final class ProjectWatcher {
                 project.variables(),
                 new ProjectCatalog.Options(
                         project.runFolders(), this::hasStateAsOnePipeline, layout.storedVersions(running)));
-        // In this order, a file that has just been deployed is not taken for one of Flink SQL.
+
         Set<String> remote = remoteFiles();
         Map<String, RemotePipelines.Hosted> hosted = elsewhere.hosted();
-        Set<String> asFlinkSql = new HashSet<>(remote);
-        asFlinkSql.removeIf(path ->
-                hosted.values().stream().anyMatch(each -> each.files().contains(ProjectFiles.pipelineName(path))));
-        ProjectCatalog catalog = layout.adapt(written, asFlinkSql);
+        ProjectCatalog catalog = layout.adapt(written);
         plans.use(catalog, remote, hosted);
         Map<String, Pipeline> local = new LinkedHashMap<>();
         catalog.pipelines().stream()
@@ -210,7 +207,7 @@ public final class ProjectWatcher {
             }
         }
         for (Pipeline pipeline : local.values()) {
-            Reported now = new Reported(pipeline, fingerprint(catalog, pipeline));
+            Reported now = new Reported(pipeline, catalog.fingerprint(pipeline));
             Reported before = reported.put(pipeline.name(), now);
             if (before == null || !before.fingerprint().equals(now.fingerprint())) {
                 SqlFile source = pipeline.file().source();
@@ -231,17 +228,6 @@ public final class ProjectWatcher {
             LOG.warn("{} could not be planned.", path, e);
             return true;
         }
-    }
-
-    /** A table that Flink SQL writes brings no watermarks, so its readers get other plans. */
-    private Object fingerprint(ProjectCatalog catalog, Pipeline pipeline) {
-        Set<Object> parts = catalog.fingerprint(pipeline);
-        return List.of(
-                parts,
-                catalog.pipelines().stream()
-                        .filter(other -> plans.runsAsFlinkSql(other) && parts.containsAll(catalog.fingerprint(other)))
-                        .map(Pipeline::name)
-                        .toList());
     }
 
     /** Earlier releases ran every file as one pipeline. Such a file keeps its state, and is split at its next edit. */

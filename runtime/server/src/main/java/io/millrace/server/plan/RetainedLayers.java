@@ -102,8 +102,7 @@ public final class RetainedLayers {
         return Map.copyOf(notes);
     }
 
-    /** @param remote the paths of the files that run on clusters as Flink SQL */
-    ProjectCatalog adapt(ProjectCatalog written, Set<String> remote) {
+    ProjectCatalog adapt(ProjectCatalog written) {
         earlierOutcomes = outcomes;
         outcomes = new HashMap<>();
         notes.clear();
@@ -111,7 +110,7 @@ public final class RetainedLayers {
         try {
             ProjectCatalog catalog = written;
             Set<String> kept = new TreeSet<>();
-            for (Pipeline pipeline : local(written, remote)) {
+            for (Pipeline pipeline : running(written)) {
                 Set<String> views = viewsToKeep(written, pipeline, versions);
                 views.forEach(
                         view -> notes.put(view, view + " stays materialized, because " + pipeline.name() + REASON));
@@ -119,7 +118,7 @@ public final class RetainedLayers {
             }
             catalog = kept.isEmpty() ? catalog : catalog.withMaterialized(kept);
             ProjectCatalog layered = catalog;
-            for (Pipeline pipeline : local(layered, remote)) {
+            for (Pipeline pipeline : running(layered)) {
                 Set<String> tables = tablesToInline(layered, pipeline, versions);
                 if (!tables.isEmpty()) {
                     catalog = catalog.withInlined(pipeline.name(), tables);
@@ -135,10 +134,9 @@ public final class RetainedLayers {
         }
     }
 
-    private static List<Pipeline> local(ProjectCatalog catalog, Set<String> remote) {
+    private static List<Pipeline> running(ProjectCatalog catalog) {
         return catalog.pipelines().stream()
-                .filter(pipeline -> !pipeline.statements().isEmpty()
-                        && !remote.contains(pipeline.file().path()))
+                .filter(pipeline -> !pipeline.statements().isEmpty())
                 .toList();
     }
 

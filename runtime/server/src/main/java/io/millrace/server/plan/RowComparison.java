@@ -37,7 +37,7 @@ final class RowComparison {
         StateMapping mapping = change.mapping();
         StateMapping same = mapping == null ? null : context.runtime().map(change.old(), change.old());
         if (mapping == null || same == null) {
-            throw refusal("both versions must run on the native engine, and the old one must have state");
+            throw refusal("the old version has no state that the new one can take");
         }
         for (PlannedTable source : change.wanted().sources()) {
             if (context.runtime().traits().isFed(source)

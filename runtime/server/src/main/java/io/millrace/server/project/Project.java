@@ -1,6 +1,5 @@
 package io.millrace.server.project;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineStates;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +20,6 @@ public record Project(
         Map<String, String> variables,
         String bootstrapServers,
         boolean ownsLog,
-        EngineChoice engine,
         int workers,
         PipelineStates states,
         List<String> runFolders) {
@@ -32,11 +30,11 @@ public record Project(
 
     /** The same project with its files somewhere else. */
     public Project withFolder(Path other) {
-        return new Project(other, variables, bootstrapServers, ownsLog, engine, workers, states, runFolders);
+        return new Project(other, variables, bootstrapServers, ownsLog, workers, states, runFolders);
     }
 
     public Project withStates(PipelineStates other) {
-        return new Project(folder, variables, bootstrapServers, ownsLog, engine, workers, other, runFolders);
+        return new Project(folder, variables, bootstrapServers, ownsLog, workers, other, runFolders);
     }
 
     public Project(
@@ -44,9 +42,8 @@ public record Project(
             Map<String, String> variables,
             String bootstrapServers,
             boolean ownsLog,
-            EngineChoice engine,
             int workers,
             PipelineStates states) {
-        this(folder, variables, bootstrapServers, ownsLog, engine, workers, states, List.of());
+        this(folder, variables, bootstrapServers, ownsLog, workers, states, List.of());
     }
 }

@@ -172,11 +172,6 @@ public final class ProjectGraph {
         return now != null && now.compiled().equals(script.compiled());
     }
 
-    /** Flink has no epochs to take whole, so readers follow these tables as they follow any topic. */
-    public void runsOnFlink(PlannedScript script) {
-        topics(Stream.of(script), PlannedScript::sinks).forEach(topic -> timeline.track(topic, false));
-    }
-
     private void declare(String pipeline) {
         List<PlannedScript> versions = Stream.concat(
                         Stream.ofNullable(newest.get(pipeline)), Stream.ofNullable(shown.get(pipeline)))

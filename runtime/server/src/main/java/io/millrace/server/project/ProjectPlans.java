@@ -1,13 +1,11 @@
 package io.millrace.server.project;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.StoredVersions;
 import io.millrace.app.rules.ProjectIndexes;
 import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.planner.Planner;
 import io.millrace.planner.catalog.Pipeline;
@@ -57,9 +55,7 @@ public final class ProjectPlans implements ProjectPlanner.Placement {
         this.runtime = runtime;
         this.project = project;
         this.planner = plannerOf(new ProjectCatalog(List.of(), Map.of(), ProjectCatalog.Options.DEFAULT));
-        if (project.engine() != EngineChoice.FLINK) {
-            project.states().comparePlansWith(runtime::computeTheSame);
-        }
+        project.states().comparePlansWith(runtime::computeTheSame);
     }
 
     /** Has the policies of each catalog handed over before any of its tables is served. */
@@ -122,7 +118,7 @@ public final class ProjectPlans implements ProjectPlanner.Placement {
         try {
             return runtime.plan(script);
         } catch (SqlError e) {
-            if (e.code() != ErrorCode.SQL || project.engine() == EngineChoice.FLINK) {
+            if (e.code() != ErrorCode.SQL) {
                 throw e;
             }
             for (StoredVersions.Version version : new StoredVersions(project.states()).all()) {
@@ -204,11 +200,6 @@ public final class ProjectPlans implements ProjectPlanner.Placement {
                         ? planned
                         : ProjectPlans.this.effective(writer, planned);
             }
-
-            @Override
-            public boolean passesWatermarks(Pipeline writer, PlannedScript planned) {
-                return ProjectPlans.this.passesWatermarks(writer, planned);
-            }
         };
         return new ProjectPlanner(catalog, this::planOrKeep, placement).plan(pipeline);
     }
@@ -282,27 +273,15 @@ public final class ProjectPlans implements ProjectPlanner.Placement {
         return hosted;
     }
 
-    public boolean runsAsFlinkSql(Pipeline pipeline) {
-        return isRemote(pipeline) && !hosted.containsKey(pipeline.name());
-    }
-
     @Override
     public PlannedScript effective(Pipeline pipeline, PlannedScript planned) {
         RemotePipelines.Hosted deployed = hosted.get(pipeline.name());
         if (deployed != null) {
             return deployed.script();
         }
-        return project.engine() == EngineChoice.FLINK || isRemote(pipeline)
+        return isRemote(pipeline)
                 ? planned
                 : runningFor.apply(pipeline.name(), project.states().withStoredPlan(pipeline.name(), planned));
-    }
-
-    @Override
-    public boolean passesWatermarks(Pipeline pipeline, PlannedScript planned) {
-        return hosted.containsKey(pipeline.name())
-                || (project.engine() != EngineChoice.FLINK
-                        && !isRemote(pipeline)
-                        && runtime.coverage(planned).stream().allMatch(NodeCoverage::isNative));
     }
 
     @Override

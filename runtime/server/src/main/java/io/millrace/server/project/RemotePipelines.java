@@ -14,7 +14,6 @@ import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -183,11 +182,6 @@ public interface RemotePipelines extends AutoCloseable {
     /** By pipeline, the topics that its job reads. */
     default Map<String, Set<String>> topicsRead() {
         return Map.of();
-    }
-
-    /** A condition that holds once a job has committed the results of all events that its topics have now. For one thread. */
-    default BooleanSupplier presentInputRead(String name) {
-        return () -> true;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.millrace.server.running;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
@@ -323,8 +322,8 @@ public final class ProjectPipelineFactory implements PipelineFactory {
         if (planned == null) {
             return null;
         }
-        if (thoroughly && project.engine() != EngineChoice.FLINK) {
-            runtime.coverage(planned);
+        if (thoroughly) {
+            runtime.check(planned);
         }
         planned.tables().stream().filter(PlannedTable::isServed).forEach(Serving::descriptor); // checks their indexes
         alerts.check(name, planned);

@@ -42,8 +42,7 @@ public final class RunningSql {
         }
         Supervisor supervisor = supervisors.apply(name);
         if (supervisor == null) {
-            // The server does not have the plan of a job of Flink SQL.
-            return plans.catalog().pipeline(name).filter(plans::runsAsFlinkSql).isPresent();
+            return false;
         }
         SupervisorState state = factory.redefinitions().isPostponed(name) ? null : supervisor.stateAfterOrders();
         return state != null

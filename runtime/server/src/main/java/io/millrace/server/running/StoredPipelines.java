@@ -13,7 +13,6 @@ import io.millrace.plan.OnChange;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.server.change.HeldVersions;
 import io.millrace.server.change.Inheritance;
-import io.millrace.server.change.RebuildHarms;
 import io.millrace.server.change.StateCheck;
 import io.millrace.server.change.StoredFacts;
 import io.millrace.server.change.VersionChanges;
@@ -24,7 +23,6 @@ import io.millrace.server.project.Notices;
 import io.millrace.server.project.Project;
 import io.millrace.server.project.ProjectGraph;
 import io.millrace.server.project.ProjectPlans;
-import io.millrace.server.project.TableOwners;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -203,20 +201,9 @@ final class StoredPipelines implements VersionLifecycle.Pipelines<StoredFacts> {
     }
 
     private RunningPipeline run(String name, PlannedScript script, boolean isNext) {
-        boolean hasRun = project.states().folderOf(name).isPresent();
-        Runnable beforeFlink = () -> {
-            if (hasRun) {
-                new RebuildHarms(runtime, project)
-                        .warningOfRestartOnFlink(name, script, plans.maintainedBy(name))
-                        .ifPresent(warning -> notices.say(name, warning));
-            }
-            graph.runsOnFlink(script);
-            factory.servedTables().refill(name, TableOwners.writtenBy(script).values());
-        };
-        PipelineStarter.Place place = new PipelineStarter.Place(
-                isNext, beforeFlink, graph.alignment(name, script, plans.readByName(name)), transitions);
-        RunningPipeline run =
-                runtime.resume(name, script, project.engine(), project.workers(), project.states(), place);
+        PipelineStarter.Place place =
+                new PipelineStarter.Place(isNext, graph.alignment(name, script, plans.readByName(name)), transitions);
+        RunningPipeline run = runtime.resume(name, script, project.workers(), project.states(), place);
         stateCheck.started(name, script);
         return run;
     }

@@ -240,7 +240,7 @@ final class FakePipelineFactory implements PipelineFactory {
 
         @Override
         public RunSummary summary() {
-            return new RunSummary("native", 7, 6, 1, 0, 5, 5, 3, null, null);
+            return new RunSummary(7, 6, 1, 0, 5, 5, 3, null, null);
         }
 
         @Override

@@ -393,7 +393,7 @@ final class SimulatedPipelines implements PipelineFactory {
 
         @Override
         public RunSummary summary() {
-            return new RunSummary("native", 0, 0, 0, 0, 0, 0, 0, null, null);
+            return new RunSummary(0, 0, 0, 0, 0, 0, 0, null, null);
         }
 
         @Override

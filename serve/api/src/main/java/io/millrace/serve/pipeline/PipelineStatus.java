@@ -1,6 +1,5 @@
 package io.millrace.serve.pipeline;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.millrace.data.Secrets;
 import java.util.List;
 import java.util.Locale;
@@ -252,7 +251,7 @@ public record PipelineStatus(
         }
     }
 
-    /** What runs the pipeline. */
+    /** Where the pipeline runs: in this process, or in a job on a Flink cluster. */
     public enum Engine {
         NATIVE,
         FLINK;
@@ -305,14 +304,13 @@ public record PipelineStatus(
      * @param id unique in its pipeline and stable while it runs
      * @param name a few words for people, for example {@code TUMBLE 1 HOUR by country}
      * @param title the name without column names that the planner has made up; metrics keep using the name
-     * @param runsNatively whether Millrace's own engine runs it, else Flink
      * @param lateRows rows dropped because they came behind the watermark
      * @param stateRows rows or keys held, 0 for a node without state
      * @param eventTime null for a node that does not wait for the watermark
      * @param includesEventsSinceMillis null unless it is a source that was not read from its beginning
      * @param leftOutRows of a sink, how many rows an error leaves out of its table at present
      * @param commitPath null unless it is the sink of a served table, and has resumed
-     * @param cpuSeconds what it has used in epochs, with the projections and filters before it; null on Flink's operators
+     * @param cpuSeconds what it has used in epochs, with the projections and filters before it
      * @param place of an operator, its clause as {@code file:line:column}
      */
     public record Node(
@@ -320,7 +318,6 @@ public record PipelineStatus(
             String name,
             String title,
             Kind kind,
-            @JsonProperty("native") boolean runsNatively,
             long rowsIn,
             long rowsOut,
             long lateRows,
@@ -337,7 +334,6 @@ public record PipelineStatus(
                 String id,
                 String name,
                 Kind kind,
-                boolean runsNatively,
                 long rowsIn,
                 long rowsOut,
                 long lateRows,
@@ -348,7 +344,6 @@ public record PipelineStatus(
                     name,
                     name,
                     kind,
-                    runsNatively,
                     rowsIn,
                     rowsOut,
                     lateRows,

@@ -96,20 +96,16 @@ function build(pipeline, shape) {
 }
 
 function nodeBox(node, at) {
-  const badgeWidth = node.native ? 44 : 38;
   const icon = svg("path", { class: "icon", d: ICONS[node.kind], transform: at.isNarrow ? "translate(13 18)" : "translate(17 18)" });
   const name = at.isNarrow
     ? svg("text", { class: "node-name" }, ...twoLines(nameOf(node)).map((line, index) => svg("tspan", { x: index ? 8 : 23, y: 22 + 16 * index }, line)))
     : svg("text", { class: "node-name", x: 30, y: 22 }, cut(nameOf(node), 23));
   const detail = svg("text", { class: "node-detail", x: at.isNarrow ? 8 : 12, y: at.height - (at.isNarrow ? 8 : 10) });
-  const badge = svg("g", { class: node.native ? "badge native" : "badge flink", transform: at.isNarrow ? "translate(8 -9)" : `translate(${at.width - badgeWidth - 8} 30)` },
-    svg("rect", { width: badgeWidth, height: 16, rx: 8 }),
-    svg("text", { x: badgeWidth / 2, y: 11.5, "text-anchor": "middle" }, node.native ? "native" : "Flink"));
   const lateText = svg("text", { x: 0, y: 3.5, "text-anchor": "middle" });
   const late = svg("g", { class: "late", transform: `translate(${at.width - 8} -1)` }, svg("rect", { height: 16, y: -8.5, rx: 8 }), lateText);
   const title = svg("title");
   const root = svg("g", { class: `node ${node.kind}`, role: "listitem", tabindex: "0", transform: `translate(${at.x} ${at.y})` },
-    title, svg("rect", { class: "box", width: at.width, height: at.height, rx: 9 }), icon, name, detail, badge, late);
+    title, svg("rect", { class: "box", width: at.width, height: at.height, rx: 9 }), icon, name, detail, late);
   return { root, detail, late, lateText, title };
 }
 
@@ -127,7 +123,7 @@ function refresh(drawn, pipeline) {
       box.late.firstChild.setAttribute("width", width);
       box.late.firstChild.setAttribute("x", -width);
     }
-    const words = `${nameOf(node)}: ${KIND_WORDS[node.kind]}, ${node.native ? "native" : "on Flink"}, ${count(node.rowsIn)} rows in, ${count(node.rowsOut)} out, ${count(node.lateRows)} late, ${count(node.stateRows)} rows of state (${bytes(node.stateBytes)})${typeof node.cpuSeconds === "number" ? `, ${cpuOf(node)} of CPU time` : ""}${node.place ? `, at ${node.place}` : ""}`;
+    const words = `${nameOf(node)}: ${KIND_WORDS[node.kind]}, ${count(node.rowsIn)} rows in, ${count(node.rowsOut)} out, ${count(node.lateRows)} late, ${count(node.stateRows)} rows of state (${bytes(node.stateBytes)})${typeof node.cpuSeconds === "number" ? `, ${cpuOf(node)} of CPU time` : ""}${node.place ? `, at ${node.place}` : ""}`;
     setText(box.title, words);
     box.root.setAttribute("aria-label", words);
   }

@@ -74,7 +74,7 @@ function mountPipelines() {
       button.title = `Up ${uptime(pipeline.uptimeMillis)}`;
       const [, , label] = button.children;
       const look = isLoading(pipeline) ? "starting" : isBroken(pipeline) && pipeline.state === "running" ? "failed" : pipeline.state;
-      setText(label, `${stateWord(pipeline)} · ${pipeline.engine === "flink" ? "Flink" : "native"}`);
+      setText(label, pipeline.engine === "flink" ? `${stateWord(pipeline)} · Flink` : stateWord(pipeline));
       label.className = `state ${look}`;
       button.children[0].className = `dot ${look}`;
     });

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class TableCoverageTest {
 
     private static Node node(String name, Kind kind, @Nullable Long sinceMillis) {
-        return new Node(name, name, name, kind, true, 0, 0, 0, 0, 0, null, sinceMillis, 0, null, null, null);
+        return new Node(name, name, name, kind, 0, 0, 0, 0, 0, null, sinceMillis, 0, null, null, null);
     }
 
     private static PipelineStatus pipeline(String name, List<Node> nodes, Edge... edges) {

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What has been written to a table while readers still see it as it was before, the newest change of each key: since a pipeline on
- * Flink started again. Called under the table's lock only.
+ * What has been written to a table while readers still see it as it was before, the newest change of each key: since a job on
+ * a cluster started from scratch. Called under the table's lock only.
  */
 final class PendingReplacement {
 
@@ -16,9 +16,6 @@ final class PendingReplacement {
     private final long sinceMillis;
     private final Map<Integer, Long> ends;
     private final SpillingMap changes;
-
-    /** Whether it lasts until {@link ServedTables#holdOnly} ends it. */
-    private boolean isHeld;
 
     /**
      * @param pipeline what fills the table
@@ -29,21 +26,6 @@ final class PendingReplacement {
         this.sinceMillis = sinceMillis;
         this.ends = Map.copyOf(ends);
         this.changes = changes;
-    }
-
-    /** The pipeline has started once more before it was done; what it wrote until then is still not for readers. */
-    PendingReplacement again(String newPipeline, long nowMillis) {
-        PendingReplacement next = new PendingReplacement(newPipeline, nowMillis, ends, changes);
-        next.isHeld = isHeld;
-        return next;
-    }
-
-    void hold() {
-        isHeld = true;
-    }
-
-    boolean isHeld() {
-        return isHeld;
     }
 
     boolean holds(TableRecord record) {

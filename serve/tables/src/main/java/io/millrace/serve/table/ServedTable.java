@@ -124,9 +124,7 @@ public final class ServedTable {
                 generation,
                 feed.sequence(),
                 epoch,
-                refill == null
-                        ? null
-                        : new TableVersions.Refill(refill.pipeline(), refill.sinceMillis(), refill.isHeld()),
+                refill == null ? null : new TableVersions.Refill(refill.pipeline(), refill.sinceMillis()),
                 new TableVersions.Totals(feed.count(), malformed, lastMalformed));
     }
 
@@ -455,32 +453,18 @@ public final class ServedTable {
      *
      * @param ends the end of each partition before the pipeline wrote anything
      */
-    void beginRefill(String pipeline, Map<Integer, Long> ends) {
-        versions.write(() -> {
-            if (isReleased) {
-                return; // it was replaced while the caller asked for the ends, and nothing would discard the refill
-            }
-            long now = System.currentTimeMillis();
-            refill = refill == null
-                    ? new PendingReplacement(pipeline, now, ends, memory.pendingChanges())
-                    : refill.again(pipeline, now);
-        });
-    }
-
-    /** Begins a refill that lasts until {@link ServedTables#holdOnly} ends it. */
     void hold(String pipeline, Map<Integer, Long> ends) {
         versions.write(() -> {
-            beginRefill(pipeline, ends);
-            if (refill != null) {
-                refill.hold();
+            // It may have been replaced while the caller asked for the ends, and nothing would discard the refill.
+            if (!isReleased && refill == null) {
+                refill = new PendingReplacement(pipeline, System.currentTimeMillis(), ends, memory.pendingChanges());
             }
         });
     }
 
     /** See {@link ServedTables#holdOnly}. */
     public boolean isHeld() {
-        TableVersions.Refill running = versions.lastPublished().refill();
-        return running != null && running.isHeld();
+        return versions.lastPublished().refill() != null;
     }
 
     /**

@@ -283,23 +283,7 @@ public final class ServedTables {
     }
 
     /**
-     * A pipeline is about to start, and to fill tables from nothing. Readers see them as they are now until it has caught up
-     * with its input. To be called before it starts, since what it writes has to be told from what was there.
-     */
-    public void refill(String pipeline, Collection<String> names) {
-        for (String name : names) {
-            ServedTable table = tables.get(name);
-            if (table != null && !table.descriptor().appendOnly()) {
-                Map<Integer, Long> ends = topics.ends(table.descriptor().topic(), ENDS_PATIENCE);
-                if (ends != null) {
-                    table.beginRefill(pipeline, ends);
-                }
-            }
-        }
-    }
-
-    /**
-     * Like {@link #refill} for pipelines in another process, whose progress only the caller knows. The tables of these topics are catching up,
+     * For pipelines in another process that fill tables from nothing, and whose progress only the caller knows. The tables of these topics are catching up,
      * even if they are empty, or are registered later. An append-only table shows its new rows meanwhile. Any other table that is held is
      * released when it has all that is in its topic now.
      *
@@ -334,7 +318,7 @@ public final class ServedTables {
     }
 
     /** Shows what a pipeline has written to a table since it started again, when all of it has been read. */
-    public void endRefill(ServedTable table, long sinceMillis) {
+    private void endRefill(ServedTable table, long sinceMillis) {
         var unused = topics.current(List.of(table.descriptor().topic())).thenRun(() -> table.endRefill(sinceMillis));
     }
 

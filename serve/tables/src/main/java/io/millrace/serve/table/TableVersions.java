@@ -80,7 +80,7 @@ final class TableVersions implements Spiller.Guard {
         }
     }
 
-    record Refill(String pipeline, long sinceMillis, boolean isHeld) {}
+    record Refill(String pipeline, long sinceMillis) {}
 
     record Totals(long changes, long malformed, @Nullable String lastMalformed) {}
 

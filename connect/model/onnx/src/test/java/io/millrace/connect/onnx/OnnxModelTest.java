@@ -25,8 +25,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
-import org.apache.flink.table.data.GenericRowData;
-import org.apache.flink.util.InstantiationUtil;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -146,19 +144,6 @@ class OnnxModelTest {
             ModelFile.of("Identity", INT32, -1).writeTo(file);
             model.look();
             assertThat(inEpoch.apply(5)).isEqualTo(first);
-        }
-    }
-
-    @Test
-    void flinkAsksACopyRowByRow() throws Exception {
-        ModelFile.of("Neg", FLOAT, -1, 2).writeTo(file);
-        OnnxPredictFunction function =
-                InstantiationUtil.clone(new OnnxPredictFunction(declare("a DOUBLE, b INT", "a FLOAT, b FLOAT")));
-        function.open(null);
-        try {
-            assertThat(function.predict(GenericRowData.of(0.5, 2))).containsExactly(GenericRowData.of(-0.5f, -2f));
-        } finally {
-            function.close();
         }
     }
 

@@ -1,3 +1,0 @@
-/** The same SQL on Flink: in process. */
-@org.jspecify.annotations.NullMarked
-package io.millrace.flink;

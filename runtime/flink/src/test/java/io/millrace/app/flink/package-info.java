@@ -1,3 +1,0 @@
-/** Tests of what Flink is given in this process. */
-@org.jspecify.annotations.NullMarked
-package io.millrace.app.flink;
