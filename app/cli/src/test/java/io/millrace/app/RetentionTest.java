@@ -78,6 +78,7 @@ class RetentionTest {
             }
             awaitDays(topics, 7, 7, 7, 9);
         }
+        Files.delete(folder.resolve(".millrace/broker/format"));
         try (RunningFolder up = start();
                 Topics topics = new Topics(up.place().broker(), Await.LIMIT)) {
             awaitDays(topics, 7, 0, 0, 9);

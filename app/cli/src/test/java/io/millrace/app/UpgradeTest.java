@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.access.AccessFolder;
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.base.Json;
+import io.millrace.dataflow.Steps;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.plan.SinkMarker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.FileSystem;
@@ -16,13 +19,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.function.FailableFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Project folders and backups that earlier releases wrote resume in this one: broker, served tables, state and versions.
@@ -48,10 +56,16 @@ class UpgradeTest {
     /** The events of the keyed sink that have been verified. */
     private final List<String> delivered = new ArrayList<>();
 
-    @Test
-    void aKilledFolderOfC78e0081ResumesRollsBackAndRewinds() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aKilledFolderOfC78e0081ResumesRollsBackAndRewinds(boolean isKilledWhileMigrating) throws Exception {
         unzip("project-c78e0081.zip", folder);
-        assertStateIsSpilled();
+        assertStateIsSpilled(pipeline ->
+                pipeline.resolve(Files.readAllLines(pipeline.resolve("current")).get(0)));
+        if (isKilledWhileMigrating) {
+            killAt("manifest migrated", 0);
+            killAt("plan migrated", ProjectFormat.CURRENT - 1);
+        }
 
         try (RunningFolder up = new RunningFolder(folder, PIPELINES)) {
             resumes(up);
@@ -70,7 +84,9 @@ class UpgradeTest {
         unzip("backup-c78e0081.zip", backup);
         CommandRun restore = CommandRun.of("restore", backup.toString(), folder.toString());
         assertThat(restore.exitCode()).as(restore.err()).isZero();
-        assertStateIsSpilled();
+        assertStateIsSpilled(pipeline -> new PipelineStates(pipeline.getParent(), "")
+                .folderOf(pipeline.getFileName().toString())
+                .orElseThrow());
 
         try (RunningFolder up = new RunningFolder(folder, PIPELINES, "--confirm-restore")) {
             resumes(up);
@@ -155,6 +171,40 @@ class UpgradeTest {
         new SecuredSample(folder, draft, AccessFolder.of(draft)).assertResumes("--confirm-restore");
     }
 
+    /** Starts the server in a child JVM, and kills it when it has done a step for the third time. */
+    private void killAt(String step, int format) throws Exception {
+        try (CommandProcess up = CommandProcess.start(
+                draft,
+                StopsAtStep.class,
+                List.of("-Dstep=" + step),
+                "up",
+                folder.toString(),
+                "--port=0",
+                "--sql-port=0",
+                "--broker-port=0",
+                "--registry-port=0")) {
+            RunningFolder.until("it has reached the step", () -> up.out().contains(step));
+            up.process().destroyForcibly().waitFor();
+        }
+        assertThat(new ProjectFormat(folder.resolve(".millrace/broker/format")).read())
+                .isEqualTo(format);
+    }
+
+    static final class StopsAtStep {
+        private StopsAtStep() {}
+
+        public static void main(String[] arguments) {
+            AtomicInteger count = new AtomicInteger();
+            Steps.watch(step -> {
+                if (step.equals(System.getProperty("step")) && count.incrementAndGet() == 3) {
+                    System.out.println(step);
+                    new Semaphore(0).acquireUninterruptibly();
+                }
+            });
+            Main.main(arguments);
+        }
+    }
+
     private void exportsTheCommitLog(RunningFolder up) throws Exception {
         up.post("/api/topics/visits", Map.of("page", "new"));
 
@@ -235,11 +285,11 @@ class UpgradeTest {
                 "it is healthy", () -> up.get("/health").path("status").asText().equals("ok"));
     }
 
-    private void assertStateIsSpilled() throws IOException {
+    /** @param current finds the state of the current version in the folder of a pipeline */
+    private void assertStateIsSpilled(FailableFunction<Path, Path, IOException> current) throws IOException {
         for (String pipeline : List.of("shop", "large_counts", "amounts", "region_totals", "under_warranty")) {
             Path states = folder.resolve(".millrace/broker/pipelines").resolve(pipeline);
-            String version = Files.readAllLines(states.resolve("current")).get(0);
-            assertThat(states.resolve(version))
+            assertThat(current.apply(states))
                     .isDirectoryContaining("glob:**/spilled-*")
                     .isDirectoryContaining("glob:**/cold-*");
         }
@@ -247,6 +297,10 @@ class UpgradeTest {
 
     private void assertFoldersAreMigrated() {
         Path root = folder.resolve(".millrace/broker/pipelines");
+        assertThat(ProjectFormat.beside(root).read()).isEqualTo(ProjectFormat.CURRENT);
+        assertThat(new PipelineStates(root, "").folderOf("shop").orElseThrow().resolve("plan.json"))
+                .content()
+                .contains(SinkMarker.FINAL_PLAN.key());
         assertThat(new PipelineStates(root, "").pipelines())
                 .isNotEmpty()
                 .allSatisfy(pipeline -> assertThat(root.resolve(pipeline))
@@ -430,7 +484,7 @@ class UpgradeTest {
         return run.out();
     }
 
-    private static void unzip(String sample, Path target) throws IOException {
+    static void unzip(String sample, Path target) throws IOException {
         try (FileSystem zip = FileSystems.newFileSystem(SAMPLES.resolve(sample));
                 Stream<Path> entries = Files.walk(zip.getPath("/"))) {
             for (Path entry : entries.skip(1).toList()) {

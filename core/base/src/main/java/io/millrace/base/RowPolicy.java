@@ -68,7 +68,10 @@ public record RowPolicy(
             @JsonProperty("alternatives") JsonNode alternatives) {
         return condition == null
                 ? new RowPolicy(
-                        name, restrictive, List.copyOf(roles), Condition.of(LegacyConditions.toSql(alternatives)))
+                        name,
+                        restrictive,
+                        List.copyOf(roles),
+                        Condition.of(EarlierConditions.load().toSql(alternatives)))
                 : new RowPolicy(
                         name, restrictive, List.copyOf(roles), List.copyOf(members), condition, List.copyOf(anyOf));
     }

@@ -70,6 +70,18 @@ class ArchitectureTest {
     }
 
     @Test
+    void noOtherModuleImportsTheUpgradeModule() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.millrace.upgrade..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.millrace.upgrade..")
+                .because("what earlier releases have stored is known in one place, and reached through services")
+                .check(Product.CLASSES);
+    }
+
+    @Test
     void theCoreHasNoKafkaAndNoHttpServer() {
         assertThat(MavenModule.ALL)
                 .filteredOn(module -> module.layer().equals("core"))

@@ -1,8 +1,10 @@
 package io.millrace.app.command;
 
 import io.millrace.app.pipeline.Addresses;
+import io.millrace.app.pipeline.Migration;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.app.pipeline.ResumedText;
 import io.millrace.app.pipeline.RunningPipeline;
@@ -12,8 +14,11 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.ChangedInputException;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.Resumed;
+import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedScript;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -57,6 +62,8 @@ final class StateOptions {
         }
         PipelineStates states = new PipelineStates(folder, new Addresses(log.address(), log.registry()), false);
         states.comparePlansWith(runtime::computeTheSame);
+        ProjectCatalog noProject = new ProjectCatalog(List.of(), Map.of(), ProjectCatalog.Options.DEFAULT);
+        ProjectFormat.within(folder).migrate(states, new Migration.Running(runtime, noProject, false, notice -> {}));
         boolean hasRun = !isAnew && states.has(name, states.withAnyStoredPlan(name, script));
         if (!hasRun) {
             runtime.check(script); // before any state is discarded

@@ -223,8 +223,11 @@ final class UpCommand implements Callable<Integer> {
         return new ProjectLayout(folder, data, page.secureFolder(folder));
     }
 
+    /** Every command asks for it before it uses the project's data, so this also refuses the data of a later release. */
     ZoneId zone() {
-        return ProjectZone.of(timeZone, layout(existingData()), ZoneId.systemDefault());
+        ProjectLayout layout = layout(existingData());
+        var unused = layout.format().read();
+        return ProjectZone.of(timeZone, layout, ZoneId.systemDefault());
     }
 
     @Override
@@ -234,11 +237,11 @@ final class UpCommand implements Callable<Integer> {
         Said said = new Said(terminal);
 
         Restore.requireFinished(folder);
+        ProjectZone.adopt(zone());
         if (confirmsRestore) {
             UnconfirmedRestore.confirm(folder);
         }
         UnconfirmedRestore.requireConfirmed(folder);
-        ProjectZone.adopt(zone());
         var unused = backupSettings(); // a mistake in them is reported before anything starts
         var unusedToo = verify.settings();
         alerts.read(this::mayBePipeline, terminal);
@@ -311,6 +314,9 @@ final class UpCommand implements Callable<Integer> {
             Said said)
             throws Exception {
         Terminal terminal = said.terminal;
+        if (claim != null) {
+            layout(existingData()).migrateFiles(); // the broker's compaction reads the manifests
+        }
         AtomicReference<Supplier<RowPolicies>> policies = new AtomicReference<>(policiesAtStart(address, ready));
         if (address.access() != null) {
             address.access().withholdTopics(() -> policies.get().get().topics());

@@ -8,12 +8,14 @@ import io.millrace.app.pipeline.Terminal;
 import io.millrace.base.Json;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
+import io.millrace.upgrade.WriteFinalPlans;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -88,9 +90,18 @@ class RecordedEditsTest {
             assertThat(isSame).isFalse();
         } else if (UNCHANGED.contains(sample.name())) {
             assertThat(isSame).isTrue();
+            assertThat(WriteFinalPlans.toFinal(old, "id", runtime)).isPresent();
         }
-        if (isSame && sample.name().matches("(flink|postgres)-.*") && !old.sql().contains("jdbc")) {
-            assertThat(SampleRun.fromScratch(old)).isEqualTo(SampleRun.fromScratch(fresh));
+        Optional<PlannedScript> migrated = WriteFinalPlans.toFinal(old, "id", runtime);
+        assertThat(migrated.map(plan -> runtime.computeTheSame(plan, fresh)).orElse(isSame))
+                .isEqualTo(isSame);
+        if (sample.name().matches("(flink|postgres)-.*") && !old.sql().contains("jdbc")) {
+            if (isSame) {
+                assertThat(SampleRun.fromScratch(old)).isEqualTo(SampleRun.fromScratch(fresh));
+            }
+            if (migrated.isPresent()) {
+                assertThat(edited(old, migrated.get())).isEqualTo(SampleRun.fromScratch(old));
+            }
         }
     }
 

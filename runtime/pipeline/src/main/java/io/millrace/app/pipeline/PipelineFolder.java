@@ -66,7 +66,7 @@ final class PipelineFolder {
         private final Set<String> paths;
 
         private PipelineManifest after;
-        /** Whether the file has {@link #before}, which otherwise was derived by {@link LegacyLayout}. */
+        /** Whether the file has {@link #before}, which otherwise is a {@link DerivedManifest}. */
         private boolean isWritten;
 
         private boolean deletesLeftovers;
@@ -110,10 +110,9 @@ final class PipelineFolder {
         if (stored != null) {
             return new Draft(stored, true);
         }
-        // Another thread or process may be migrating the folder. It deletes the old files only after it has written the
-        // manifest.
+        // Another thread or process may write the manifest meanwhile.
         try {
-            PipelineManifest derived = new LegacyLayout(folder).read();
+            PipelineManifest derived = DerivedManifest.of(folder);
             stored = readFile();
             return stored == null ? new Draft(derived, false) : new Draft(stored, true);
         } catch (UnusableStateException e) {
@@ -192,16 +191,7 @@ final class PipelineFolder {
 
     private void write(PipelineManifest manifest, Draft change) throws IOException {
         AtomicFile.write(file, manifest.toBytes());
-        if (!change.isWritten) {
-            change.isWritten = true;
-            deleteLegacyFiles();
-        }
-    }
-
-    private void deleteLegacyFiles() throws IOException {
-        for (String name : LegacyLayout.FILES) {
-            Files.deleteIfExists(folder.resolve(name));
-        }
+        change.isWritten = true;
     }
 
     /** Frees the space of a change that has failed. It may have failed after it had replaced the manifest. */
@@ -233,12 +223,6 @@ final class PipelineFolder {
             change.after = update.apply(change.after);
             change.paths.addAll(change.after.paths());
         });
-    }
-
-    /** Writes the manifest of a folder from an earlier release, and deletes the files that it replaces. Can be repeated. */
-    void migrate() {
-        update(manifest -> manifest);
-        change(this::deleteLegacyFiles); // a crash may have left them
     }
 
     /** Without a manifest, a folder would count as soon as it exists. */

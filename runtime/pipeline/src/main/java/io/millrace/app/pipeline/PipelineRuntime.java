@@ -10,6 +10,7 @@ import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.graph.SourceRenaming;
 import io.millrace.engine.run.StandbyReplica;
+import io.millrace.plan.PlanException;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
@@ -155,7 +156,7 @@ public final class PipelineRuntime implements AutoCloseable {
             return starter.version(old, renamings, changedCalls(old, next))
                     .flatMap(from -> starter.version(next).map(to -> new StateMapping(from, to)))
                     .orElse(null);
-        } catch (MillraceException e) {
+        } catch (MillraceException | PlanException e) {
             return null;
         }
     }

@@ -107,15 +107,11 @@ public final class PipelineStates {
         return root;
     }
 
-    /**
-     * Gives the folders of earlier releases their manifests, and finishes what a crash has interrupted. Only the process that runs the
-     * pipelines may call this, before it starts them. Everything else reads both layouts.
-     */
+    /** Finishes what a crash has interrupted. Only the process that runs the pipelines may call this, before it starts them. */
     public void recover() {
         for (String pipeline : pipelines()) {
             try {
-                of(pipeline).migrate();
-                StoredSecrets.separateAll(root.resolve(pipeline));
+
                 new MovedTables(this, pipeline).recover();
             } catch (MillraceException e) {
                 LOG.debug("The folder of {} cannot be used, which its own start reports.", pipeline, e);
@@ -562,7 +558,9 @@ public final class PipelineStates {
     /** The names of the pipelines that have run here. */
     public List<String> pipelines() {
         try (Stream<Path> folders = Files.isDirectory(root) ? Files.list(root) : Stream.empty()) {
-            return folders.map(folder -> folder.getFileName().toString()).toList();
+            return folders.filter(Files::isDirectory)
+                    .map(folder -> folder.getFileName().toString())
+                    .toList();
         } catch (IOException e) {
             throw failure(root, e);
         }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isWhole whether it can run without its SQL file; the first ones kept less
  */
-record StoredPlan(PlannedScript script, boolean isWhole) {
+public record StoredPlan(PlannedScript script, boolean isWhole) {
     private static final ObjectMapper JSON = Json.mapper();
     static final String FILE = "plan.json";
     private static final String NOT_NULL = " NOT NULL";
@@ -78,10 +78,20 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
 
     static void save(Path folder, PlannedScript script, Addresses addresses) throws IOException {
         Path file = folder.resolve(FILE);
-        String text = StoredSecrets.separate(addresses.named(JSON.writeValueAsString(script)), folder);
+        String text = toText(folder, script, addresses);
         if (!Files.exists(file) || !Files.readString(file).equals(text)) {
             AtomicFile.write(file, text);
         }
+    }
+
+    /** The content of the file. The folder gets its secrets. */
+    public static String toText(Path folder, PlannedScript script, Addresses addresses) throws IOException {
+        return StoredSecrets.separate(addresses.named(JSON.writeValueAsString(script)), folder);
+    }
+
+    /** Empty if the folder has none. */
+    public static Optional<StoredPlan> read(Path folder, Addresses addresses) throws IOException {
+        return new Loader().load(folder, addresses);
     }
 
     /** Whether it was made for the same SQL and the same code of functions. */

@@ -10,38 +10,32 @@ import io.millrace.data.SecretOptions;
 import io.millrace.data.Secrets;
 import io.millrace.engine.recovery.UnusableStateException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the passwords that SQL has in clear text out of {@link StoredPlan#FILE}. A version must run after its SQL has changed, so they are in a
  * file beside it that only the owner can read, and the plan has their numbers. That list only grows, and is written first: it fits the plan after any crash.
  */
-final class StoredSecrets {
+public final class StoredSecrets {
     /** It begins with the plan's name, so it is copied with the plan. */
     static final String FILE = StoredPlan.FILE + ".secrets";
 
-    /** A field of a plan that has placeholders. An earlier release refuses it, and so does not use them as passwords. */
+    /** A field of a plan that has placeholders.  */
     private static final String MARK = "hasSecrets";
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{secret:(\\d{1,9})}");
 
-    /** A pipeline, its restore points, one of them, and its plan. */
-    private static final int MAX_DEPTH = 3;
-
     private StoredSecrets() {}
 
     /** Stores the secrets of a plan in a folder, and returns the plan without them. */
-    static String separate(String json, Path folder) throws IOException {
+    public static String separate(String json, Path folder) throws IOException {
         if (!(Json.exactMapper().readTree(json) instanceof ObjectNode plan) || plan.has(MARK) || !hasSecrets(plan)) {
             return json;
         }
@@ -107,24 +101,6 @@ final class StoredSecrets {
                     }
                     return Matcher.quoteReplacement(addresses.located(secrets.get(number)));
                 }));
-    }
-
-    /** For the plans that releases up to 832a71ce6 have stored in the folder of a pipeline. A plan's time is that of its version, and stays. */
-    static void separateAll(Path pipeline) {
-        try (Stream<Path> files = Files.find(pipeline, MAX_DEPTH, (file, unused) -> file.endsWith(StoredPlan.FILE))) {
-            for (Path file : files.toList()) {
-                String json = Files.readString(file);
-                String separated = separate(json, file.resolveSibling(""));
-                if (!separated.equals(json)) {
-                    FileTime written = Files.getLastModifiedTime(file);
-                    AtomicFile.write(file, separated);
-                    Files.setLastModifiedTime(file, written);
-                }
-            }
-        } catch (IOException | UncheckedIOException e) {
-            LoggerFactory.getLogger(StoredSecrets.class)
-                    .debug("A plan in {} cannot be read, which its own use reports.", pipeline, e);
-        }
     }
 
     private static List<String> read(Path folder) throws IOException {

@@ -28,6 +28,10 @@ final class VersionIds {
     }
 
     String of(PlannedScript script) {
+        String kept = script.revision().versionId();
+        if (kept != null) {
+            return kept;
+        }
         String rest = String.join(
                 "\n",
                 PipelineAlerts.without(script.configuration()).toString(),

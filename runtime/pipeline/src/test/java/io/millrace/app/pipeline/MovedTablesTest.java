@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.engine.delivery.Destination;
 import io.millrace.planner.result.PlannedScript;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,10 +43,10 @@ class MovedTablesTest {
     }
 
     @Test
-    void readsTheFirstFormat(@TempDir Path root) throws IOException {
-        Files.writeString(
-                Files.createDirectory(root.resolve("shop")).resolve("moved"),
-                "4a0e104e-346b-34d4-af40-59c795b79a02\nf6e86f45-6c32-3dde-a811-2c181287b22e");
+    void identitiesAreStable(@TempDir Path root) {
+        new PipelineFolder(root.resolve("shop"))
+                .update(manifest -> manifest.withMoved(
+                        Set.of("4a0e104e-346b-34d4-af40-59c795b79a02", "f6e86f45-6c32-3dde-a811-2c181287b22e")));
         MovedTables moved = new MovedTables(new PipelineStates(root, "localhost:9092"), "shop");
 
         assertThat(moved.read()).containsExactlyInAnyOrder(MovedTables.identity(TOTALS), MovedTables.identity(SHIPPED));

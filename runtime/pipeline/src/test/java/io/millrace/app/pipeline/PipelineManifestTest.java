@@ -98,43 +98,9 @@ class PipelineManifestTest {
         String later = FORMAT_1.replace("\"format\": 1", "\"format\": 2");
         Path file = Files.writeString(folder.resolve("manifest.json"), later);
 
-        assertThatThrownBy(new PipelineFolder(folder)::migrate)
+        assertThatThrownBy(() -> new PipelineFolder(folder).update(manifest -> manifest))
                 .isInstanceOf(UnusableStateException.class)
                 .hasMessageContaining("has the format 2");
         assertThat(file).hasContent(later);
-    }
-
-    @Test
-    void migratesTheFilesOfEarlierReleases() throws IOException {
-        Files.writeString(folder.resolve("current"), A + "\nnext " + B + "\nbefore " + C + "\nolder " + D + "\n");
-        Files.writeString(folder.resolve("lineages"), """
-                {"version":1,"lineages":["6f1c"],"acceptsAny":false,"stamps":{"aaaaaaaaaaaaaaaa":"2026-03-02T09:14:07Z"}}""");
-        for (String name : List.of(A, B, B + ".replacement", "delivered/1", "delivered/2.new")) {
-            Files.createDirectories(folder.resolve(name));
-        }
-        PipelineManifest expected = PipelineManifest.EMPTY
-                .withVersions(new PipelineVersions(A, B, C, "", List.of(D)))
-                .withFolder(A, A)
-                .withFolder(B, B + ".replacement")
-                .withDelivered(List.of("1"))
-                .withLineages(LINEAGES);
-        assertThat(new PipelineFolder(folder).manifest()).isEqualTo(expected);
-        assertThat(folder.resolve("manifest.json")).as("a read changes nothing").doesNotExist();
-
-        new PipelineFolder(folder).migrate();
-
-        assertThat(folder).isDirectoryNotContaining("glob:**/{current,lineages}");
-        assertThat(new PipelineFolder(folder).manifest()).isEqualTo(expected);
-    }
-
-    @Test
-    void damagedOrUnknownLineagesAreIgnored() throws IOException {
-        for (String text : List.of("", "{\"version\":1,\"linea", "{\"version\":1}", "{\"version\":2}")) {
-            Files.writeString(folder.resolve("lineages"), text);
-
-            assertThat(new PipelineFolder(folder).manifest().lineages())
-                    .as(text)
-                    .isNull();
-        }
     }
 }

@@ -8,7 +8,6 @@ import io.millrace.base.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,16 +26,12 @@ class StoredSecretsTest {
     }
 
     @Test
-    void aPlanOfAnEarlierReleaseLosesItsSecretsAndKeepsItsMeaningAndTime() throws IOException {
-        Path plan = Files.writeString(folder.resolve("plan.json"), PLAIN);
-        Files.setLastModifiedTime(plan, FileTime.fromMillis(1000));
+    void aPlanLosesItsSecretsAndKeepsItsMeaning() throws IOException {
+        String stored = StoredSecrets.separate(PLAIN, folder);
 
-        StoredSecrets.separateAll(folder);
-        StoredSecrets.separateAll(folder);
-
-        assertThat(plan).content().contains("count(*)").doesNotContain("a$1", "pw2", "tok3");
-        assertThat(restored(Files.readString(plan))).isEqualTo(PLAIN);
-        assertThat(Files.getLastModifiedTime(plan).toMillis()).isEqualTo(1000);
+        assertThat(stored).contains("count(*)").doesNotContain("a$1", "pw2", "tok3");
+        assertThat(StoredSecrets.separate(stored, folder)).isEqualTo(stored);
+        assertThat(restored(stored)).isEqualTo(PLAIN);
     }
 
     @Test

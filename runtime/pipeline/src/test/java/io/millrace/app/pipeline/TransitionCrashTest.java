@@ -29,6 +29,7 @@ import io.millrace.testkit.Await;
 import io.millrace.testkit.MemoryConnectors;
 import io.millrace.testkit.MemorySink;
 import io.millrace.testkit.MemorySource;
+import io.millrace.testkit.ObservedFiles;
 import io.millrace.testkit.TestRow;
 import io.millrace.testkit.TestRows;
 import java.io.IOException;
@@ -185,28 +186,6 @@ class TransitionCrashTest {
     }
 
     @Test
-    void aCrashDuringTheMigrationChangesNothing(@TempDir Path temp) throws IOException {
-        Path root = copy(sample, temp.resolve("root"));
-        toLegacyLayout(root);
-        String expected = contents(sample);
-        List<Path> crashed = new ArrayList<>();
-
-        observed(root, operation -> crashed.add(copy(root, temp.resolve("crash-" + crashed.size()))))
-                .recover();
-
-        assertThat(crashed).hasSizeGreaterThan(4);
-        crashed.add(root);
-        for (Path left : crashed) {
-            assertThat(contents(left)).as("%s", left).isEqualTo(expected);
-            new PipelineStates(left, BROKER).recover();
-            assertThat(contents(left)).as("%s after a restart", left).isEqualTo(expected);
-            assertThat(left.resolve(NAME))
-                    .isDirectoryContaining("glob:**/manifest.json")
-                    .isDirectoryNotContaining("glob:**/{current,lineages}");
-        }
-    }
-
-    @Test
     void whatACrashLeavesBehindIsDeletedByTheNextStart(@TempDir Path temp) throws IOException {
         Path root = copy(sample, temp.resolve("root"));
         Path left = temp.resolve("crash");
@@ -252,19 +231,6 @@ class TransitionCrashTest {
                 .close();
         assertThat(states.skips(NAME)).isEqualTo(skips);
         assertThat(removed.find(NAME)).isNull();
-    }
-
-    private static void toLegacyLayout(Path root) throws IOException {
-        Path folder = root.resolve(NAME);
-        PipelineManifest manifest = new PipelineFolder(folder).manifest();
-        for (Map.Entry<String, String> state : manifest.folders().entrySet()) {
-            Files.move(folder.resolve(state.getValue()), folder.resolve(state.getKey()));
-        }
-        PipelineVersions versions = manifest.versions();
-        Files.writeString(folder.resolve("current"), versions.current() + "\nbefore " + versions.before() + "\n");
-        Files.writeString(folder.resolve("lineages"), """
-                {"version":1,"lineages":["6f1c"],"acceptsAny":false,"stamps":{}}""");
-        Files.delete(folder.resolve(PipelineFolder.MANIFEST));
     }
 
     /** All that is valid in the pipeline's folder, as a new process finds it, without the names that are chosen anew in each run. */

@@ -12,13 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProtectionTest {
-    private static final String FORMAT_1 = """
-            {"format": 1, "known": ["feed"], "tables": {"feed": {
-              "topic": "millrace.served.feed", "definition": "d", "earlier": [], "isRolledBack": true,
-              "policies": [{"name": "own", "restrictive": false, "roles": ["public"], "alternatives": [[{
-                "left": {"kind": "COLUMN", "parts": ["tenant"]}, "operator": "EQ",
-                "right": {"kind": "CLAIM", "parts": ["org"], "casts": [{"type": "varchar", "modifiers": [3]}]}}]]}]}}}""";
-
     private static final String FORMAT_2 = """
             {"format": 2, "known": ["feed"], "tables": {"feed": {
               "topic": "millrace.served.feed", "definition": "d", "earlier": [], "isRolledBack": false,
@@ -36,19 +29,8 @@ class ProtectionTest {
     private Path folder;
 
     @Test
-    void readsTheFirstFormat() throws IOException {
-        Path copy = folder.resolve("copy");
-        Protection stored = Protection.read(Files.writeString(folder.resolve("policies.json"), FORMAT_1))
-                .orElseThrow();
-        assertThat(stored.tables().get("feed").policies().get(0).condition().using())
-                .isEqualTo("\"tenant\" = (auth.jwt() -> 'org' #>> '{}')::\"varchar\"(3)");
-        stored.write(copy);
-        assertThat(Protection.read(copy)).contains(stored);
-    }
-
-    @Test
     void aDamagedFileIsNotTakenForAMissingOne() throws IOException {
-        Path file = Files.writeString(folder.resolve("policies.json"), FORMAT_1.substring(0, 50));
+        Path file = Files.writeString(folder.resolve("policies.json"), FORMAT_2.substring(0, 50));
 
         assertThatThrownBy(() -> Protection.read(file)).hasMessageContaining("cannot be read");
     }

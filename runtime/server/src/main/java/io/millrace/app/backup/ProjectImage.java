@@ -29,6 +29,7 @@ record ProjectImage(List<PinnedFiles.Entry> files, long pauseMillis) {
 
     /** @param pins keeps the files readable until it is closed */
     static ProjectImage take(ProjectLayout project, PinnedFiles pins, JobStates jobs) throws IOException {
+        var unused = project.format().read(); // a later format may have files that are not known here
         // With an external broker, a job and its checkpoints outlive this machine together with the log.
         try (JobStates.Paused paused = (project.data() == null ? JobStates.SKIP : jobs).pause()) {
             ProjectImage image = take(project, pins, paused);
@@ -79,6 +80,7 @@ record ProjectImage(List<PinnedFiles.Entry> files, long pauseMillis) {
                 data == null ? ProjectLayout.FILES + ".millrace/" : ProjectLayout.LOG,
                 (path, name, isFolder) -> path.equals(project.protection())
                         || path.equals(project.timeZone())
+                        || path.equals(project.format().file())
                         || name.equals(CatalogKey.FILE),
                 name -> true,
                 name -> false));

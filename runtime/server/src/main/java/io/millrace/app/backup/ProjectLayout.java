@@ -1,5 +1,7 @@
 package io.millrace.app.backup;
 
+import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.app.rules.Protection;
 import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
@@ -49,6 +51,17 @@ public record ProjectLayout(Path folder, @Nullable Path data, Path secure) {
 
     Path states() {
         return home().resolve("pipelines");
+    }
+
+    public ProjectFormat format() {
+        return ProjectFormat.beside(states());
+    }
+
+    /** Runs the migrations that need only files, if there is any state. No process may run the project. */
+    public void migrateFiles() {
+        if (format().read() < ProjectFormat.CURRENT && hasState()) {
+            format().migrate(new PipelineStates(states(), RestoreEffects.BROKER), null);
+        }
     }
 
     /** Whether a pipeline has run on this folder. */

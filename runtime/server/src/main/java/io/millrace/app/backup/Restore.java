@@ -113,6 +113,8 @@ public final class Restore {
                 restore(ProjectLayout.LOG, PrivateFolder.create(project.data()));
             }
             restore(ProjectLayout.STATE, project.states());
+
+            project.migrateFiles();
             if (!filesOf(ProjectLayout.SECURE).isEmpty()) {
                 if (!isEmpty(project.secure())) {
                     project = new ProjectLayout(folder, project.data(), AccessFolder.of(folder));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** What a restore means for the systems outside the backup, which have moved on since. */
 final class RestoreEffects {
     /** Stands for the project's broker in stored plans. */
-    private static final String BROKER = "restored-broker:9092";
+    static final String BROKER = "restored-broker:9092";
 
     private RestoreEffects() {}
 

@@ -1,5 +1,6 @@
 package io.millrace.app.backup;
 
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.base.Liveness;
 import io.millrace.base.ProcessGauges;
 import io.millrace.base.Threads;
@@ -12,12 +13,14 @@ import io.millrace.server.catalog.storage.CatalogKey;
 import io.millrace.server.catalog.storage.JobRecords;
 import io.millrace.server.project.Notices;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +49,7 @@ public final class StateStore implements StateMirror, AutoCloseable {
     private final Thread thread = Threads.daemon("state-store", liveness.vital(this::run));
     private final CountDownLatch closed = new CountDownLatch(1);
     private ProcessGauges.@Nullable Registration gauge;
+    private int storedFormat;
     private long renewalDueNanos = System.nanoTime() + RENEWAL_INTERVAL_NANOS;
 
     private StateStore(String location, Path root, Path states, String writer, LeaderGate gate, Notices notices) {
@@ -67,10 +71,17 @@ public final class StateStore implements StateMirror, AutoCloseable {
         Path home = Objects.requireNonNull(local.getParent());
         Path root = root(location, home);
         try {
+            int storedFormat = new ProjectFormat(root.resolve(ProjectFormat.FILE)).read();
             Storage.write(root.resolve(MARKER), new byte[0]); // also shows now whether the store is writable
             StateStore store =
                     new StateStore(location, root, local, Identity.of(home).copy(), gate, notices);
-            for (String pipeline : Storage.list(root.resolve("pipelines")).keySet()) {
+            Set<String> stored = Storage.list(root.resolve("pipelines")).keySet();
+            ProjectFormat format = ProjectFormat.beside(local);
+            if (!stored.isEmpty() && (!Files.exists(local) || storedFormat < format.read())) {
+                format.write(storedFormat); // first, so that what is fetched is migrated even after a crash
+            }
+            store.storedFormat = storedFormat;
+            for (String pipeline : stored) {
                 String outcome =
                         store.mirror(pipeline).fetch(home.resolve("replaced").resolve(pipeline));
                 if (outcome != null) {
@@ -148,6 +159,7 @@ public final class StateStore implements StateMirror, AutoCloseable {
     }
 
     private void refresh() {
+        int format = localFormat(); // before the copies, which then have at least this format
         try {
             Storage.list(states).keySet().forEach(this::mirror);
         } catch (IOException e) {
@@ -174,6 +186,26 @@ public final class StateStore implements StateMirror, AutoCloseable {
                 }
             }
         });
+        if (problems.isEmpty() && (renews || format > storedFormat)) {
+            storeFormat(format);
+        }
+    }
+
+    private int localFormat() {
+        try {
+            return ProjectFormat.beside(states).read();
+        } catch (MillraceException e) {
+            return storedFormat; // the next start reports it
+        }
+    }
+
+    private void storeFormat(int format) {
+        try {
+            Storage.write(root.resolve(ProjectFormat.FILE), (format + "\n").getBytes(StandardCharsets.UTF_8));
+            storedFormat = format;
+        } catch (IOException | RuntimeException e) {
+            // A lower number only repeats migrations, and the pipelines report a store that cannot be written.
+        }
     }
 
     private void renewKey() {

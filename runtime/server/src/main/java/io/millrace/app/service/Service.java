@@ -3,6 +3,7 @@ package io.millrace.app.service;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.app.pipeline.RemovedStates;
 import io.millrace.app.rules.Protection;
 import io.millrace.app.verify.TableCheck;
@@ -278,6 +279,9 @@ public final class Service implements PipelineControl, AutoCloseable {
         Project project = factory.project();
         PipelineStates states = project.states();
         SqlFolder.require(project.folder());
+        if (!states.pipelines().isEmpty()) { // a state store may have brought older data
+            ProjectFormat.beside(states.root()).migrate(states, null);
+        }
         states.recover();
 
         factory.policies().lead(access, new RunningSql(factory, supervisors::get));

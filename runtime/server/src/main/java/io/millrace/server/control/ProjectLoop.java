@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.access.Audit;
 import io.millrace.access.AuditEntry;
 import io.millrace.app.foreign.SchemaFollower;
+import io.millrace.app.pipeline.Migration;
 import io.millrace.app.pipeline.PipelineAlerts;
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.backbone.BrokerException;
 import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
@@ -28,6 +30,7 @@ import io.millrace.server.image.ProjectImage;
 import io.millrace.server.plan.ProjectWatcher;
 import io.millrace.server.project.Failures;
 import io.millrace.server.project.Notices;
+import io.millrace.server.project.Project;
 import io.millrace.server.project.ProjectPlans;
 import io.millrace.server.project.RemotePipelines;
 import io.millrace.server.project.SqlFolder;
@@ -61,6 +64,7 @@ public final class ProjectLoop implements AutoCloseable {
     private static final long LOOK_MILLIS = 500;
     private static final String FOLLOW_CATALOG = "finish a change of the project";
     private static final String HAND_OVER = "hand pipelines over to their clusters";
+    private static final String MIGRATE = "migrate the project's data";
     private static final String SET_RETENTION = "set the retention of topics";
     private static final String FOLLOW_JOBS = "follow the jobs on clusters";
 
@@ -82,6 +86,7 @@ public final class ProjectLoop implements AutoCloseable {
     private final Set<String> wereHosted = new HashSet<>();
 
     private volatile boolean isClosed;
+    private boolean isMigrated;
     private volatile @Nullable SchemaFollower schemas;
 
     /** The newest catalog whose changes have been handed to the pipelines. */
@@ -173,13 +178,21 @@ public final class ProjectLoop implements AutoCloseable {
         }
     }
 
+    private void migrate() {
+        Project project = factory.project();
+        ProjectPlans plans = factory.plans();
+        ProjectFormat.beside(project.states().root())
+                .migrate(
+                        project.states(),
+                        new Migration.Running(
+                                plans.runtime(), plans.catalog(), project.ownsLog(), text -> notices.say(null, text)));
+    }
+
     /** Reads the files, and opens the editable tables. Returns the pipelines, for {@link #start}. */
     public List<ProjectWatcher.Change> load(PipelineAlerts alerts) {
         List<ProjectWatcher.Change> first = files.first();
-        // The broker looks for expired events half a minute after its start.
-        steps.attempt(
-                SET_RETENTION,
-                () -> retentions.removeFormerDefault(factory.plans().catalog()));
+        // Before any pipeline is planned: the broker looks for expired events half a minute after its start.
+        isMigrated = steps.attempt(MIGRATE, this::migrate);
         SchemaFollower follower = new SchemaFollower(
                 factory.project().folder(),
                 factory.plans().runtime(),
@@ -471,6 +484,7 @@ public final class ProjectLoop implements AutoCloseable {
 
     private void takeUp(ProjectCatalog catalog) {
         steps.attempt("start the sources that receive events", () -> receivers.follow(catalog));
+        isMigrated = isMigrated || steps.attempt(MIGRATE, this::migrate);
         steps.attempt(SET_RETENTION, () -> retentions.follow(catalog));
         if (catalog.equals(lastCatalog)) {
             return;

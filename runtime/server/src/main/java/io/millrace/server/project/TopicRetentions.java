@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,10 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class TopicRetentions {
     private static final String FILE = "retentions.json";
     private static final int FORMAT = 1;
-
-    /** What earlier releases gave the topics of feeds and served tables without a key. */
-    private static final String FORMER_DEFAULT_MILLIS =
-            Long.toString(Duration.ofDays(7).toMillis());
 
     private final Path file;
     private final Consumer<String> notices;
@@ -75,16 +70,6 @@ public final class TopicRetentions {
     /** Whether a topic has a retention from SQL. */
     public boolean hasSetAny() {
         return !read().isEmpty();
-    }
-
-    /** @param topics of feeds and served tables that state no retention */
-    public void removeFormerDefault(Topics broker, Collection<String> topics) {
-        broker.ownSettings(topics).forEach((topic, own) -> {
-            if (FORMER_DEFAULT_MILLIS.equals(own.get(TopicConfig.RETENTION_MS_CONFIG))
-                    && TopicConfig.CLEANUP_POLICY_DELETE.equals(own.get(TopicConfig.CLEANUP_POLICY_CONFIG))) {
-                set(broker, topic, null);
-            }
-        });
     }
 
     private static boolean deletes(Map<String, String> settings) {

@@ -4,14 +4,11 @@ import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.Topics;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.kafka.InternalTopics;
-import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.tables.RetentionOption;
 import io.millrace.planner.text.Definitions.Definition;
-import io.millrace.planner.text.StatementNames;
 import io.millrace.server.project.NamedTopics;
 import io.millrace.server.project.Project;
 import io.millrace.server.project.TopicRetentions;
@@ -19,10 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +37,6 @@ public final class DeclaredRetentions {
 
     private @Nullable ProjectCatalog followed;
     private long dueNanos;
-    private boolean hasRemovedFormerDefault;
 
     /** Those of the followed catalog, by name. */
     private final Map<String, PlannedTable> planned = new HashMap<>();
@@ -63,7 +57,7 @@ public final class DeclaredRetentions {
         } else if (System.nanoTime() - dueNanos < 0) {
             return;
         }
-        removeFormerDefault(catalog);
+
         List<MillraceException> mistakes = new ArrayList<>();
         Map<String, Duration> stated = stated(catalog, tables(catalog), mistakes);
         boolean isComplete = true;
@@ -76,16 +70,6 @@ public final class DeclaredRetentions {
             throw mistakes.get(0);
         }
         dueNanos = System.nanoTime() + (isComplete ? INTERVAL : INTERVAL_WHILE_MISSING).toNanos();
-    }
-
-    /** Lets the topics of earlier releases keep their events, once for each start. It needs no planning. */
-    public void removeFormerDefault(ProjectCatalog catalog) {
-        if (!hasRemovedFormerDefault) {
-            try (Topics broker = new Topics(project.bootstrapServers(), TIMEOUT)) {
-                retentions.removeFormerDefault(broker, withoutRetention(catalog, tables(catalog), broker.list()));
-            }
-            hasRemovedFormerDefault = true;
-        }
     }
 
     private static List<Definition> tables(ProjectCatalog catalog) {
@@ -133,33 +117,5 @@ public final class DeclaredRetentions {
                 "table " + name + " has a 'retention', but its topic is not on the project's broker",
                 "Remove the option, and set 'retention.ms' with the tools of that broker.",
                 null);
-    }
-
-    /** The topics of feeds and served tables that state no retention. An external broker may have those of other projects too. */
-    private Set<String> withoutRetention(ProjectCatalog catalog, List<Definition> tables, List<String> existing) {
-        Set<String> own = new HashSet<>();
-        if (project.ownsLog()) {
-            existing.stream()
-                    .filter(topic -> topic.startsWith(InternalTopics.SERVED_PREFIX)
-                            || topic.startsWith(InternalTopics.FEED_PREFIX))
-                    .forEach(own::add);
-        }
-        Set<String> stating = new HashSet<>();
-        for (Definition table : tables) {
-            String name = table.place().name().text();
-            Set<String> into = RetentionOption.isIn(table.create()) ? stating : own;
-            if (!table.isServed()) {
-                String feed =
-                        StatementNames.option(table.create(), "log.topic").orElse(InternalTopics.FEED_PREFIX + name);
-                existing.stream()
-                        .filter(topic -> (topic + ".").startsWith(feed + "."))
-                        .forEach(into::add);
-            } else if (!catalog.writersOf(name).isEmpty()) {
-                into.add(StatementNames.option(table.create(), "topic").orElse(ServedFormat.topic(name)));
-            }
-        }
-        own.removeAll(stating);
-        own.retainAll(existing);
-        return own;
     }
 }

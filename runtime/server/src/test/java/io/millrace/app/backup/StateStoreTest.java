@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.base.FileTrees;
 import io.millrace.kafka.LeaderGate;
 import java.io.IOException;
@@ -43,6 +44,31 @@ class StateStoreTest {
         Path file = folder.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    @Test
+    void fetchedStateBringsItsFormat() throws IOException {
+        String store = folder.resolve("shared").toString();
+        ProjectFormat stored = new ProjectFormat(folder.resolve("shared/format"));
+        ProjectFormat first = ProjectFormat.beside(folder.resolve("a/pipelines"));
+        append("a/pipelines/shop/1f/snapshot-1", "s1");
+        first.write(1);
+        StateStore.open(store, folder.resolve("a/pipelines"), LeaderGate.OPEN, (pipeline, text) -> {})
+                .close();
+        assertThat(stored.read()).isEqualTo(1);
+
+        ProjectFormat second = ProjectFormat.beside(folder.resolve("b/pipelines"));
+        append("b/pipelines/shop/1f/snapshot-0", "s0");
+        second.write(ProjectFormat.CURRENT);
+        StateStore.open(store, folder.resolve("b/pipelines"), LeaderGate.OPEN, (pipeline, text) -> {})
+                .close();
+        assertThat(second.read()).isEqualTo(1);
+
+        stored.write(ProjectFormat.CURRENT + 1);
+        assertThatThrownBy(() ->
+                        StateStore.open(store, folder.resolve("c/pipelines"), LeaderGate.OPEN, (pipeline, text) -> {}))
+                .hasMessageContaining("this release knows formats up to");
+        assertThat(folder.resolve("c")).doesNotExist();
     }
 
     @Test

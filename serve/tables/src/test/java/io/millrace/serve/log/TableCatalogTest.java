@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class TableCatalogTest {
     private static final String STORED = """
-            {"policies":[{"name":"own","restrictive":false,"roles":["authenticated"],"alternatives":[[
-              {"left":{"kind":"COLUMN","parts":["customer"]},"operator":"EQ","right":{"kind":"CLAIM","parts":["sub"]}}]]}]}""";
+            {"policies":[{"name":"own","restrictive":false,"roles":["authenticated"],"members":[],"anyOf":[],
+              "condition":{"using":"customer = auth.uid()","path":{"schemas":["public"]},"selectOnly":true,"check":""}}]}""";
 
     private static List<RowPolicy> read(String entry) throws IOException {
         return TableCatalog.policies("t", Json.mapper().readTree(entry));
@@ -52,9 +52,9 @@ class TableCatalogTest {
     @Test
     void storedPoliciesAreReadOrCloseTheTable() throws IOException {
         TableDescriptor table = TableDescriptor.appendOnly("t", List.of(new TableColumn("customer", "INT")), "t");
-        assertThat(read(STORED).get(0).condition().using()).isEqualTo("\"customer\" = (auth.jwt() -> 'sub' #>> '{}')");
+        assertThat(read(STORED).get(0).condition().using()).isEqualTo("customer = auth.uid()");
         assertThat(read(TableCatalog.entry(table, read(STORED)).value())).isEqualTo(read(STORED));
         assertThat(read(TableCatalog.entry(table, null).value())).isNull();
-        assertThat(read(STORED.replace("EQ", "FUTURE"))).isEmpty();
+        assertThat(read(STORED.replace("condition", "future"))).isEmpty();
     }
 }

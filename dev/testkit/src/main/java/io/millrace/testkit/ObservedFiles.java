@@ -1,4 +1,4 @@
-package io.millrace.app.pipeline;
+package io.millrace.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,14 +39,14 @@ import org.jspecify.annotations.Nullable;
  * The real file system, with a hook before each operation that creates, opens for writing, syncs, links, renames or deletes something. The
  * hook sees what a crash at that moment would leave, and can make the operation fail.
  */
-final class ObservedFiles extends FileSystemProvider {
+public final class ObservedFiles extends FileSystemProvider {
     private static final FileSystem REAL = FileSystems.getDefault();
 
     private final Hook hook;
     private final FileSystem system = new ObservedSystem();
 
     @FunctionalInterface
-    interface Hook {
+    public interface Hook {
         void before(String operation) throws IOException;
     }
 
@@ -55,7 +55,7 @@ final class ObservedFiles extends FileSystemProvider {
     }
 
     /** The same path; it and all that are derived from it are observed. */
-    static Path observe(Path path, Hook hook) {
+    public static Path observe(Path path, Hook hook) {
         return new ObservedFiles(hook).wrap(path);
     }
 

@@ -1,25 +1,24 @@
-package io.millrace.base;
+package io.millrace.upgrade;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.base.EarlierConditions;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Prints as SQL the conditions that earlier releases stored as lists of comparisons. */
-final class LegacyConditions {
+public final class ListedConditions implements EarlierConditions {
     private static final Map<String, String> SYMBOLS =
             Map.of("EQ", "=", "NE", "<>", "LT", "<", "LTE", "<=", "GT", ">", "GTE", ">=");
 
-    private LegacyConditions() {}
-
-    /** @throws IllegalArgumentException for an unknown operator or operand */
-    static String toSql(JsonNode alternatives) {
+    @Override
+    public String toSql(JsonNode alternatives) {
         return alternatives.isEmpty()
                 ? "false"
                 : join(
                         alternatives,
                         " OR ",
-                        all -> all.isEmpty() ? "true" : join(all, " AND ", LegacyConditions::comparison));
+                        all -> all.isEmpty() ? "true" : join(all, " AND ", ListedConditions::comparison));
     }
 
     private static String comparison(JsonNode stored) {
@@ -45,7 +44,7 @@ final class LegacyConditions {
             case "CLAIM" -> "(" + claim(stored) + " #>> '{}')";
             default -> throw new IllegalArgumentException("unknown operand " + stored);
         };
-        return value + join(stored.path("casts"), "", LegacyConditions::cast);
+        return value + join(stored.path("casts"), "", ListedConditions::cast);
     }
 
     private static String cast(JsonNode stored) {
