@@ -22,7 +22,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Compares the supported API and the Maven artifacts with those of the last release, in {@code src/test/released}. */
+/** Compares the supported API and the Maven artifacts with those of the last release, in {@code src/test/released}. The changelog has to name each break. */
 class ApiCompatibilityTest {
     private static final Path CHECKOUT = Path.of("../..");
     private static final Path API = Path.of("src/test/released/api.txt");
@@ -33,30 +33,41 @@ class ApiCompatibilityTest {
             """;
 
     @Test
-    void thePublicApiIsCompatible() throws IOException {
+    void theChangelogNamesEveryBreakOfTheApi() throws IOException {
         List<Api> released = ApiSignatures.parse(Files.readString(API));
         assertThat(released).extracting(Api::name).contains("io.millrace.Millrace");
         List<String> breaks = new ArrayList<>();
         for (Api api : released) {
             Optional<Class<?>> type = current(api.name());
             if (type.isEmpty()) {
-                breaks.add(api.name() + " was removed");
+                breaks.add(api.name() + ": was removed");
             } else if (!isMarked(type.get())) {
-                breaks.add(api.name() + " is no longer marked @PublicApi");
+                breaks.add(api.name() + ": is no longer marked @PublicApi");
             } else {
                 breaks.addAll(ApiSignatures.breaks(api, type.get()));
             }
         }
-        assertThat(breaks).as("changes that break users of the last release").isEmpty();
+        ChangelogEntries changelog = changelog();
+        assertThat(breaks)
+                .as("breaks for which the first section of CHANGELOG.md names neither `Type` nor `Type.member`")
+                .filteredOn(text -> !changelog.namesBreak(text))
+                .isEmpty();
     }
 
     @Test
-    void everyMavenArtifactStillExists() throws IOException {
+    void theChangelogNamesEveryRemovedArtifact() throws IOException {
         Set<String> current = new TreeSet<>();
         for (Path module : modules(CHECKOUT)) {
             current.add(artifactId(module));
         }
-        assertThat(current).containsAll(entries(ARTIFACTS));
+        ChangelogEntries changelog = changelog();
+        assertThat(entries(ARTIFACTS))
+                .as("artifacts that exist, or that the first section of CHANGELOG.md names in backticks")
+                .allMatch(artifact -> current.contains(artifact) || changelog.names(artifact));
+    }
+
+    private static ChangelogEntries changelog() throws IOException {
+        return ChangelogEntries.ofNewestRelease(Files.readString(CHECKOUT.resolve("CHANGELOG.md")));
     }
 
     /** Records the types that the release marks as {@link PublicApi}, and its artifacts. */
