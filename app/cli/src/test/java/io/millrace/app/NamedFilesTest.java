@@ -18,10 +18,8 @@ class NamedFilesTest {
 
     @BeforeEach
     void writeFiles() throws Exception {
-        Files.write(
-                folder.resolve("towns.csv"),
-                "Name;People;Since\nKöln;1.080,5;01.02.1288\nÅbo;195,25;13.5.1229\n"
-                        .getBytes(Charset.forName("windows-1252")));
+        Files.writeString(
+                folder.resolve("towns.csv"), "Name;People;Since\nKöln;1.080,5;01.02.1288\nÅbo;195,25;13.5.1229\n");
         Files.writeString(folder.resolve("visits.jsonl"), "{\"town\": \"Åbo\", \"by\": {\"name\": \"Jo\"}}\n");
     }
 
@@ -54,15 +52,61 @@ class NamedFilesTest {
                   'connector' = 'filesystem',
                   'path' = '%s/towns.csv',
                   'format' = 'csv',
-                  'csv.charset' = 'windows-1252',
                   'csv.field-delimiter' = ';',
                   'csv.decimal-separator' = ',',
                   'csv.thousands-separator' = '.',
                   'csv.empty-string-as-null' = 'true'
                 );
                 """.formatted(folder));
-        assertThat(run.err())
-                .contains("format csv, fields separated by ';', with a header, numbers like 1.234,5, windows-1252.");
+        assertThat(run.err()).contains("format csv, fields separated by ';', with a header, numbers like 1.234,5.");
+    }
+
+    @Test
+    void needTheirCharacterSetUnlessItIsUtf8() throws Exception {
+        Files.write(folder.resolve("polish.csv"), "id,name\n1,Łódź\n".getBytes(Charset.forName("windows-1250")));
+        String query = "SELECT name FROM '" + folder + "/polish.csv'";
+
+        assertThat(CommandRun.of("sql", query).err()).contains("line 2 of the file is not UTF-8 text", "'csv.charset'");
+        assertThat(CommandRun.of("sql", query + " /*+ OPTIONS('csv.charset' = 'windows-1250') */")
+                        .out())
+                .contains("Łódź");
+        String inPostgres = "SET 'table.sql-dialect' = 'postgres'; " + query.replace("name", "name::text")
+                + " /*+ OPTIONS('csv.charset' = 'windows-1250') */ AS p WHERE p.id = 1";
+        CommandRun postgres = CommandRun.of("sql", inPostgres);
+        assertThat(postgres.out()).as(postgres.err()).contains("Łódź");
+    }
+
+    @Test
+    void canBeInAvro() throws Exception {
+        Path script = Files.writeString(folder.resolve("write.sql"), """
+                CREATE TABLE visits (town STRING, seen TIMESTAMP(6), tags ARRAY<INT>) WITH ('connector' = 'filesystem',
+                  'path' = '${DATA}/avro', 'format' = 'avro', 'avro.codec' = 'xz', 'avro.timestamp_mapping.legacy' = 'false');
+                INSERT INTO visits VALUES ('Åbo', TIMESTAMP '2024-02-29 12:00:00.123456', ARRAY[1]);
+                """);
+        CommandRun write = CommandRun.of("run", script.toString());
+        assertThat(write.exitCode()).as(write.err()).isZero();
+
+        CommandRun read = CommandRun.of(
+                "sql", "SELECT town, seen, tags[1] AS tag FROM '" + folder + "/avro/*.avro'", "--format", "csv");
+        assertThat(read.out()).as(read.err()).isEqualTo("town,seen,tag\nÅbo,2024-02-29 12:00:00.123456,1\n");
+    }
+
+    @Test
+    void canHaveChangeEvents() throws Exception {
+        String counts = "CREATE TABLE counts (k INT, n BIGINT) WITH ('connector' = 'filesystem', 'path' = '" + folder
+                + "/changes', 'format' = 'debezium-json');";
+        Path script = Files.writeString(
+                folder.resolve("write.sql"),
+                counts + "INSERT INTO counts SELECT k, COUNT(*) FROM (VALUES 1, 2, 1) AS t (k) GROUP BY k;");
+        CommandRun write = CommandRun.of("run", script.toString());
+        assertThat(write.exitCode()).as(write.err()).isZero();
+        Files.writeString(folder.resolve("changes/more"), """
+                {"op": "c", "after": {"k": 3, "n": 10}}
+                {"op": "u", "before": {"k": 3, "n": 10}, "after": {"k": 3, "n": 20}}
+                """);
+
+        CommandRun read = CommandRun.of("sql", counts + "SELECT SUM(n) AS n FROM counts", "--format", "csv");
+        assertThat(read.out()).as(read.err()).isEqualTo("n\n23\n");
     }
 
     /** Also when the plan comes from the cache: the file may have got other columns. */

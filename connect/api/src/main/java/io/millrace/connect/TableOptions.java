@@ -154,19 +154,18 @@ public final class TableOptions {
         }
     }
 
-    /** These have a meaning that the engine does not implement: a table that gives one of them is refused. */
-    public void notNative(Collection<? extends ConfigOption<?>> options) {
+    /** Fails if one of these is given. They have a meaning in Flink that the engine does not implement. */
+    public void notNative(Collection<? extends ConfigOption<?>> options, String hint) {
         for (ConfigOption<?> option : options) {
             if (find(option).isPresent()) {
-                throw notNative(option.key());
+                throw notNative(option.key(), hint);
             }
         }
     }
 
-    /** That an option of this table is not there natively. */
-    public NotNativeException notNative(String key) {
-        return new NotNativeException(
-                "option '" + prefix + key + "' of table " + table.name(), "Leave the option out.");
+    /** @param hint a way around the option */
+    public NotNativeException notNative(String key, String hint) {
+        return new NotNativeException("option '" + prefix + key + "' of table " + table.name(), hint);
     }
 
     /** Fails if an option was given that has no meaning, and names the nearest that has. */

@@ -6,6 +6,7 @@ import io.millrace.data.MillraceException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -13,26 +14,54 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files with certificates: whom we trust, and who we are. Null: as Java has it. They are key stores of Java; whom we trust can also be
- * certificates as text (PEM), as most servers hand them out.
+ * The certificates of a client: those that it trusts, and its own. Null: the JVM's default.
  *
  * @param server whose certificates they are, for messages
+ * @param isPem whether the trust store is PEM text instead of a Java key store
+ * @param keyPassword of the key store
+ * @param privateKeyPassword of the key in it
  */
 public record TlsStores(
         String server,
         @Nullable String trustStore,
         @Nullable String trustPassword,
+        boolean isPem,
         @Nullable String keyStore,
-        @Nullable String keyPassword) {
+        @Nullable String keyPassword,
+        @Nullable String privateKeyPassword) {
+    /** The names of the options, which are Kafka's without {@code ssl.}. */
+    public static final List<String> OPTIONS = List.of(
+            "truststore.location",
+            "truststore.password",
+            "truststore.type",
+            "keystore.location",
+            "keystore.password",
+            "keystore.type",
+            "key.password");
 
-    /** By {@code truststore.location}, {@code truststore.password} and the same of {@code keystore}, behind a prefix. */
+    /** By the {@link #OPTIONS} behind a prefix. */
     public static TlsStores of(String server, Map<String, String> options, String prefix) {
+        boolean isPem = "PEM".equalsIgnoreCase(options.get(prefix + "truststore.type"));
+        for (String key : isPem ? List.of("keystore.type") : List.of("truststore.type", "keystore.type")) {
+            String type = options.get(prefix + key);
+            // Java reads both types, whichever is named.
+            if (type != null && !type.matches("(?i)JKS|PKCS12")) {
+                throw new MillraceException(
+                        ErrorCode.OPTION,
+                        "'ssl." + key + "' for " + server + " is '" + type + "'",
+                        "It can be JKS or PKCS12, and for a trust store also PEM. 'openssl pkcs12 -export' converts a PEM key.",
+                        null);
+            }
+        }
+        String password = options.get(prefix + "keystore.password");
         return new TlsStores(
                 server,
                 options.get(prefix + "truststore.location"),
                 options.get(prefix + "truststore.password"),
+                isPem,
                 options.get(prefix + "keystore.location"),
-                options.get(prefix + "keystore.password"));
+                password,
+                options.getOrDefault(prefix + "key.password", password));
     }
 
     /** Null if there is nothing to add to what Java has. */
@@ -56,7 +85,9 @@ public record TlsStores(
             return null;
         }
         try {
-            return TlsContexts.trustStore(Path.of(trustStore), trustPassword);
+            return isPem
+                    ? TlsContexts.trustCertificates(Path.of(trustStore))
+                    : TlsContexts.trustStore(Path.of(trustStore), trustPassword);
         } catch (GeneralSecurityException | IOException e) {
             throw unusable(e);
         }
@@ -68,7 +99,7 @@ public record TlsStores(
             return null;
         }
         try {
-            return TlsContexts.keyStore(Path.of(keyStore), keyPassword);
+            return TlsContexts.keyStore(Path.of(keyStore), keyPassword, privateKeyPassword);
         } catch (GeneralSecurityException | IOException e) {
             throw unusable(e);
         }
@@ -78,7 +109,7 @@ public record TlsStores(
         return new MillraceException(
                 ErrorCode.OPTION,
                 "the certificates for " + server + " cannot be used: " + cause,
-                "Check 'ssl.truststore.*' and 'ssl.keystore.*'.",
+                "Check 'ssl.truststore.*' and 'ssl.keystore.*'. A PEM file needs 'ssl.truststore.type' = 'PEM'.",
                 cause);
     }
 }

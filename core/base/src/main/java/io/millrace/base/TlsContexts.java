@@ -2,7 +2,6 @@ package io.millrace.base;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates TLS contexts, for clients and servers, from trust stores, key stores and PEM certificates. */
 public final class TlsContexts {
-    private static final String PEM_BEGIN = "-----BEGIN";
 
     private TlsContexts() {}
 
@@ -36,14 +34,10 @@ public final class TlsContexts {
         return context;
     }
 
-    /** Trusts the certificates in a file that is either a Java key store (PKCS #12, JKS) or PEM text. */
+    /** Trusts the certificates in a Java key store (PKCS #12, JKS). */
     public static TrustManagerFactory trustStore(Path file, @Nullable String password)
             throws GeneralSecurityException, IOException {
-        // PEM allows text before the first certificate, and CA bundles have comments there.
-        boolean isPem = Files.readString(file, StandardCharsets.ISO_8859_1)
-                .lines()
-                .anyMatch(line -> line.startsWith(PEM_BEGIN));
-        return isPem ? trustCertificates(file) : trust(load(file, password));
+        return trust(load(file, password));
     }
 
     /** Trusts the X.509 certificates in a file, in PEM or DER encoding. */
@@ -60,8 +54,14 @@ public final class TlsContexts {
     /** Presents the keys in a Java key store (PKCS #12, JKS). The store and its keys have the same password. */
     public static KeyManagerFactory keyStore(Path file, @Nullable String password)
             throws GeneralSecurityException, IOException {
+        return keyStore(file, password, password);
+    }
+
+    /** The same for keys with a password of their own. */
+    public static KeyManagerFactory keyStore(Path file, @Nullable String password, @Nullable String keyPassword)
+            throws GeneralSecurityException, IOException {
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(load(file, password), characters(password));
+        keys.init(load(file, password), characters(keyPassword));
         return keys;
     }
 

@@ -110,8 +110,8 @@ class HttpClientsTest {
         try {
             for (TrustManagerFactory trust : List.of(
                     TlsContexts.trustStore(keyStore(), PASSWORD),
-                    TlsContexts.trustStore(Files.writeString(directory.resolve("ca.pem"), pem), null),
-                    TlsContexts.trustStore(Files.writeString(directory.resolve("bundle.pem"), "# CA\n" + pem), null),
+                    TlsContexts.trustCertificates(Files.writeString(directory.resolve("ca.pem"), pem)),
+                    TlsContexts.trustCertificates(Files.writeString(directory.resolve("bundle.pem"), "# CA\n" + pem)),
                     TlsContexts.trustCertificates(Files.write(directory.resolve("ca.der"), der)))) {
                 HttpClient client = HttpClients.create(TIMEOUT, TlsContexts.create(null, trust.getTrustManagers()));
                 assertThat(status(client, "https", server)).isEqualTo(204);

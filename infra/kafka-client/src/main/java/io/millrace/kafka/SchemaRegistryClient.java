@@ -36,24 +36,42 @@ public final class SchemaRegistryClient {
 
     private final HttpClient http;
     private final List<URI> urls;
-    private final @Nullable String authorization;
+    private final Credentials credentials;
     private final Duration timeout;
     private volatile int current;
 
+    /** Gives the headers that authenticate a request. */
+    @FunctionalInterface
+    public interface Credentials {
+        /** @throws IOException if a server that issues tokens does not answer */
+        Map<String, String> headers() throws IOException, InterruptedException;
+
+        /** @param userInfo {@code user:password}; null for no login */
+        static Credentials basic(@Nullable String userInfo) {
+            Map<String, String> headers = userInfo == null
+                    ? Map.of()
+                    : Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(userInfo.getBytes(UTF_8)));
+            return () -> headers;
+        }
+    }
+
     /**
      * @param urls of one registry, without a trailing slash; credentials in them are ignored
-     * @param authorization the value of the {@code Authorization} header; null for none
      * @param timeout for each response
      */
-    public SchemaRegistryClient(HttpClient http, List<URI> urls, @Nullable String authorization, Duration timeout) {
+    public SchemaRegistryClient(HttpClient http, List<URI> urls, Credentials credentials, Duration timeout) {
         this.http = http;
         this.urls = List.copyOf(urls);
-        this.authorization = authorization;
+        this.credentials = credentials;
         this.timeout = timeout;
     }
 
     /** @param body a missing node if it is not JSON */
     public record Response(int status, JsonNode body) {
+        public static Response of(HttpResponse<String> response) {
+            return new Response(response.statusCode(), parse(response.body()));
+        }
+
         public boolean isSuccess() {
             return status / 100 == 2 && !body.isMissingNode();
         }
@@ -73,11 +91,6 @@ public final class SchemaRegistryClient {
             String message = body.path("message").asText();
             return message.isEmpty() ? "HTTP " + status : message + " (code " + errorCode() + ")";
         }
-    }
-
-    /** The {@code Authorization} header for {@code user:password}; null for null. */
-    public static @Nullable String basicAuthorization(@Nullable String credentials) {
-        return credentials == null ? null : "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8));
     }
 
     public static String schemaPath(int id) {
@@ -150,16 +163,12 @@ public final class SchemaRegistryClient {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address(index) + path))
                 .timeout(timeout)
                 .header("Accept", MEDIA_TYPE + ", application/json");
-        if (authorization != null) {
-            request.header("Authorization", authorization);
-        }
+        credentials.headers().forEach(request::header);
         if (body != null) {
             request.header("Content-Type", MEDIA_TYPE).POST(HttpRequest.BodyPublishers.ofString(body.toString()));
         }
         try {
-            HttpResponse<String> response =
-                    HttpClients.send(http, request.build(), HttpResponse.BodyHandlers.ofString());
-            return new Response(response.statusCode(), parse(response.body()));
+            return Response.of(HttpClients.send(http, request.build(), HttpResponse.BodyHandlers.ofString()));
         } catch (IOException e) {
             current = (index + 1) % urls.size();
             throw e;

@@ -46,7 +46,7 @@ class SchemaRegistryClientTest {
             SchemaRegistryClient client = new SchemaRegistryClient(
                     HttpClients.create(TIMEOUT),
                     List.of(URI.create("http://" + host + "/broken"), URI.create("http://me:pw@" + host + "/working")),
-                    SchemaRegistryClient.basicAuthorization("me:pw"),
+                    SchemaRegistryClient.Credentials.basic("me:pw"),
                     TIMEOUT);
             String path = SchemaRegistryClient.versionsPath("a b/c");
 

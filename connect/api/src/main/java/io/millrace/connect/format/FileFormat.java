@@ -46,16 +46,47 @@ public interface FileFormat {
         }
     }
 
+    /** Opens a file that is no text. */
+    @FunctionalInterface
+    interface Opener {
+        RowFile open(Path file) throws IOException;
+    }
+
+    /** Files that are no text. */
+    static FileFormat rows(Opener opener) {
+        return new FileFormat() {
+            @Override
+            public RowFile open(Path file) throws IOException {
+                return opener.open(file);
+            }
+
+            @Override
+            public @Nullable Charset charset() {
+                return null;
+            }
+
+            @Override
+            public Reading begin(byte[] bytes, int from, int to, boolean whole) {
+                throw new IllegalStateException("a file of rows has no lines of text");
+            }
+        };
+    }
+
     /**
      * One event a line.
      *
      * @param text in UTF-8, if nothing else is marked; otherwise bytes as they are
      */
     static FileFormat lines(boolean text, Supplier<Decoder> decoders) {
+        return lines(text ? StandardCharsets.UTF_8 : null, decoders);
+    }
+
+    /** The same with a {@link #charset}. */
+    static FileFormat lines(@Nullable Charset charset, Supplier<Decoder> decoders) {
         return new FileFormat() {
             @Override
             public @Nullable Charset charset() {
-                return text ? StandardCharsets.UTF_8 : null;
+                return charset;
             }
 
             @Override

@@ -7,6 +7,5 @@ import java.nio.file.Path;
  *
  * @param text its first bytes in UTF-8, without a byte order mark and uncompressed; none if the format is no text
  * @param isWhole whether that is all of it
- * @param charset the character set that the text is in, where its table has to say it; else empty
  */
-public record FileSample(Path file, byte[] text, boolean isWhole, String charset) {}
+public record FileSample(Path file, byte[] text, boolean isWhole) {}

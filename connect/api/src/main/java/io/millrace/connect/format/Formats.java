@@ -109,7 +109,8 @@ public final class Formats {
                 .orElseThrow(() -> new NotNativeException(
                         "format '" + identifier + "' of table "
                                 + options.table().name(),
-                        "Choose another format, or put a jar with this one into lib/."));
+                        "Built in are " + String.join(", ", NATIVE.keySet())
+                                + ". Put the jar of a format for Flink into lib/."));
         String key = option.key();
         String prefix = key.substring(0, key.length() - "format".length()) + identifier + ".";
         return new Chosen(format, options.under(prefix));

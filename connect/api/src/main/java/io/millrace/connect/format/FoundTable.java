@@ -12,7 +12,7 @@ import org.apache.flink.table.types.logical.LogicalType;
  * @param columns in their order in the file
  * @param options of the format, with its name before them ({@code csv.field-delimiter}), where they differ from the defaults
  * @param doubts what could be read in several ways and was left as text, or was decided by looks: sentences for people
- * @param findings how it is written, in a few words each: {@code header}, {@code windows-1252}
+ * @param findings how it is written, in a few words each: {@code with a header}
  */
 public record FoundTable(
         List<Column> columns, Map<String, String> options, List<String> doubts, List<String> findings) {

@@ -2,37 +2,42 @@ package io.millrace.connect.registry;
 
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.TlsStores;
-import io.millrace.kafka.SchemaRegistryClient;
+import io.millrace.kafka.SchemaRegistryClient.Credentials;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a registry is and how to get in, by the options that Flink's formats have for it. What they pass on to Confluent's client
- * under {@code properties.} is taken where it has the same meaning here.
+ * Where a registry is and how to log in, by the options of Flink's formats and, under {@code properties.}, those of Confluent's client.
  *
  * @param urls of one registry, tried in turn
- * @param authorization the header that lets us in; null for none
- * @param stores the files with certificates
+ * @param login gives the credentials for a client
  * @param table whose options these are, for messages; null for none
  * @param patience how long to wait for an answer; null: as long as it takes
  */
 public record RegistryOptions(
         List<URI> urls,
-        @Nullable String authorization,
+        Function<HttpClient, Credentials> login,
         TlsStores stores,
+        @Nullable InetSocketAddress proxy,
+        Duration connectTimeout,
+        Duration readTimeout,
         @Nullable String table,
         @Nullable Duration patience) {
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     public static final ConfigOption<String> URL = text("url", "schema-registry.url");
     public static final ConfigOption<String> SUBJECT = text("subject", "schema-registry.subject");
     public static final ConfigOption<String> SCHEMA = text("schema", "schema-registry.schema");
@@ -64,21 +69,25 @@ public record RegistryOptions(
 
     /** @param options without the prefix of the format */
     public static RegistryOptions read(TableOptions options) {
-        Map<String, String> client = new TreeMap<>(options.find(PROPERTIES).orElse(Map.of()));
-        client.putAll(options.allUnder(PROPERTIES.key() + "."));
-        for (String key : client.keySet()) {
-            if (!FOR_CLIENT.containsValue(key)) {
-                throw options.notNative(PROPERTIES.key() + "." + key);
-            }
-        }
-        FOR_CLIENT.forEach((option, key) -> options.find(option).ifPresent(value -> client.put(key, value)));
+        ClientSettings client = new ClientSettings(options);
+        Map<String, String> properties = new TreeMap<>(options.find(PROPERTIES).orElse(Map.of()));
+        properties.putAll(options.allUnder(PROPERTIES.key() + "."));
+        properties.forEach((key, value) -> client.put(PROPERTIES.key() + "." + key, key, value));
+        FOR_CLIENT.forEach(
+                (option, key) -> options.find(option).ifPresent(value -> client.put(option.key(), key, value)));
         List<URI> urls = urls(options);
-        return new RegistryOptions(
+        Duration readTimeout = client.timeout("http.read.timeout.ms");
+        RegistryOptions read = new RegistryOptions(
                 urls,
-                authorization(client, urls.get(0), options),
-                TlsStores.of("the schema registry", client, "schema.registry.ssl."),
+                client.login(urls.get(0), readTimeout),
+                client.stores(),
+                client.proxy(),
+                client.timeout("http.connect.timeout.ms"),
+                readTimeout,
                 options.table().name(),
                 null);
+        client.refuseUnused();
+        return read;
     }
 
     /**
@@ -88,11 +97,14 @@ public record RegistryOptions(
      * @throws IllegalArgumentException if it is none
      */
     public static RegistryOptions at(String url, Duration patience) {
-        URI parsed = parse(url).orElseThrow(() -> new IllegalArgumentException(url));
+        URI parsed = parse(url.replaceFirst("/$", "")).orElseThrow(() -> new IllegalArgumentException(url));
         return new RegistryOptions(
                 List.of(parsed),
-                SchemaRegistryClient.basicAuthorization(parsed.getUserInfo()),
+                http -> Credentials.basic(parsed.getUserInfo()),
                 TlsStores.of("the schema registry", Map.of(), ""),
+                null,
+                TIMEOUT,
+                TIMEOUT,
                 null,
                 patience);
     }
@@ -111,7 +123,7 @@ public record RegistryOptions(
     private static List<URI> urls(TableOptions options) {
         List<URI> urls = new ArrayList<>();
         for (String url : options.get(URL).split(",")) {
-            Optional<URI> parsed = parse(url.trim());
+            Optional<URI> parsed = parse(url.trim().replaceFirst("/$", ""));
             urls.add(parsed.orElseThrow(() -> options.wrong(
                     "'" + url.trim() + "' is not a valid schema registry URL",
                     "It looks like http://localhost:8081.")));
@@ -119,31 +131,15 @@ public record RegistryOptions(
         return urls;
     }
 
-    private static Optional<URI> parse(String url) {
+    static Optional<URI> parse(String url) {
         try {
-            URI uri = URI.create(url.endsWith("/") ? url.substring(0, url.length() - 1) : url);
+            URI uri = URI.create(url);
             return uri.getHost() != null && Set.of("http", "https").contains(uri.getScheme())
                     ? Optional.of(uri)
                     : Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
-    }
-
-    private static @Nullable String authorization(Map<String, String> client, URI url, TableOptions options) {
-        String token = client.get("bearer.auth.token");
-        String bearerSource = client.getOrDefault("bearer.auth.credentials.source", "STATIC_TOKEN");
-        if (!bearerSource.equals("STATIC_TOKEN")) {
-            throw options.notNative("bearer-auth.credentials-source' = '" + bearerSource);
-        } else if (token != null) {
-            return "Bearer " + token;
-        }
-        String user = client.get("basic.auth.user.info");
-        String basicSource = client.getOrDefault("basic.auth.credentials.source", user == null ? "URL" : "USER_INFO");
-        if (!Arrays.asList("URL", "USER_INFO").contains(basicSource)) {
-            throw options.notNative("basic-auth.credentials-source' = '" + basicSource);
-        }
-        return SchemaRegistryClient.basicAuthorization(basicSource.equals("URL") ? url.getUserInfo() : user);
     }
 
     private static ConfigOption<String> text(String key, String... fallbackKeys) {

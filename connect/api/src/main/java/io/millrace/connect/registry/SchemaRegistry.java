@@ -11,6 +11,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.kafka.SchemaRegistryClient;
 import io.millrace.kafka.SchemaRegistryClient.Response;
 import java.io.IOException;
+import java.net.ProxySelector;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * all readers or writers of a table.
  */
 public final class SchemaRegistry {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     private static final Backoff FIND_BACKOFF =
             Backoff.exponential(Duration.ofMillis(200), Duration.ofSeconds(1)).withoutJitter();
 
@@ -55,10 +56,13 @@ public final class SchemaRegistry {
     private SchemaRegistry(RegistryOptions options, String form) {
         this.options = options;
         this.form = form;
-        HttpClient http = HttpClients.builder(TIMEOUT, options.stores().context())
-                .followRedirects(HttpClient.Redirect.NORMAL)
-                .build();
-        this.client = new SchemaRegistryClient(http, options.urls(), options.authorization(), TIMEOUT);
+        HttpClient.Builder builder = HttpClients.builder(
+                        options.connectTimeout(), options.stores().context())
+                .followRedirects(HttpClient.Redirect.NORMAL);
+        HttpClient http =
+                (options.proxy() == null ? builder : builder.proxy(ProxySelector.of(options.proxy()))).build();
+        this.client =
+                new SchemaRegistryClient(http, options.urls(), options.login().apply(http), options.readTimeout());
         this.patience =
                 new Patience("the schema registry at " + client.address(), options.table(), options.patience(), "");
     }

@@ -67,12 +67,15 @@ sealed interface CommitTrigger {
                 .toMillis();
         if (options.get(FileSystemConnectorOptions.SINK_PARTITION_COMMIT_TRIGGER)
                 == PartitionCommitTriggerType.PROCESS_TIME) {
-            options.notNative(PartitionCommits.OF_PARTITION_TIME);
+            options.notNative(
+                    PartitionCommits.OF_PARTITION_TIME, "It needs 'sink.partition-commit.trigger' = 'partition-time'.");
             return new ProcessingTime(delayMillis);
         }
         String kind = options.get(FileSystemConnectorOptions.PARTITION_TIME_EXTRACTOR_KIND);
         if (!kind.equals(PartitionTimeExtractor.DEFAULT)) {
-            throw options.notNative(FileSystemConnectorOptions.PARTITION_TIME_EXTRACTOR_KIND.key());
+            throw options.notNative(
+                    FileSystemConnectorOptions.PARTITION_TIME_EXTRACTOR_KIND.key(),
+                    "Use 'default', with 'partition.time-extractor.timestamp-pattern'.");
         }
         PartitionTimeExtractor times = new DefaultPartTimeExtractor(
                 options.find(FileSystemConnectorOptions.PARTITION_TIME_EXTRACTOR_TIMESTAMP_PATTERN)

@@ -20,16 +20,12 @@ import org.apache.flink.table.types.logical.RowType;
  */
 public record DeclaredFile(String name, String body, List<String> doubts, String findings) {
 
-    static DeclaredFile of(String path, String format, String charset, FoundTable found, Map<String, String> given) {
+    static DeclaredFile of(String path, String format, FoundTable found, Map<String, String> given) {
         Map<String, String> options = new LinkedHashMap<>();
         options.put("connector", "filesystem");
         options.put("path", path);
         options.put("format", format);
         List<String> findings = new ArrayList<>(found.findings());
-        if (!charset.isEmpty()) {
-            options.put(format + ".charset", charset);
-            findings.add(charset);
-        }
         options.putAll(found.options());
         options.putAll(given);
         findings.add(0, "format " + format);

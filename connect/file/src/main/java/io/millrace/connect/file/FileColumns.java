@@ -46,7 +46,9 @@ record FileColumns(int first, List<Key> keys, int[] partitions) {
                     return key;
                 }
             }
-            throw new NotNativeException("metadata '" + text + "' of connector 'filesystem'");
+            throw new NotNativeException(
+                    "metadata '" + text + "' of connector 'filesystem'",
+                    "The keys are " + String.join(", ", types().keySet()) + ".");
         }
     }
 
@@ -67,7 +69,9 @@ record FileColumns(int first, List<Key> keys, int[] partitions) {
             boolean isTime =
                     request.producedType().getTypeAt(first + i).is(LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE);
             if (key == Key.MODIFICATION_TIME && !isTime) {
-                throw new NotNativeException("metadata 'file.modification-time' as another type than TIMESTAMP_LTZ");
+                throw new NotNativeException(
+                        "metadata 'file.modification-time' as another type than TIMESTAMP_LTZ",
+                        "Declare it as TIMESTAMP_LTZ(3), and cast it in a query.");
             }
             keys.add(key);
         }

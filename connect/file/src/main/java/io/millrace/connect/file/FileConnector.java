@@ -7,7 +7,9 @@ import io.millrace.connect.Reread;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.EncoderRequest;
+import io.millrace.connect.format.FormatFinder;
 import io.millrace.connect.format.Formats;
+import io.millrace.connect.host.HostedFormats;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.Source;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.apache.flink.configuration.ConfigOption;
@@ -27,19 +30,21 @@ import org.apache.flink.connector.file.table.FileSystemConnectorOptions;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
 /** {@code 'connector' = 'filesystem'}: local files and directories; how their events are told apart, the format says. */
 public final class FileConnector implements Connector {
-    /** Compaction, classes of users and what else is left to Flink. */
-    private static final List<ConfigOption<?>> NOT_NATIVE = List.of(
+    private static final List<ConfigOption<?>> OF_CLASSES = List.of(
             FileSystemConnectorOptions.PARTITION_TIME_EXTRACTOR_CLASS,
             FileSystemConnectorOptions.SINK_PARTITION_COMMIT_POLICY_CLASS,
-            FileSystemConnectorOptions.SINK_PARTITION_COMMIT_POLICY_CLASS_PARAMETERS,
+            FileSystemConnectorOptions.SINK_PARTITION_COMMIT_POLICY_CLASS_PARAMETERS);
+
+    /** Flink's remedies for the small files of its parallel writers and checkpoints. */
+    private static final List<ConfigOption<?>> OF_SMALL_FILES = List.of(
             FileSystemConnectorOptions.AUTO_COMPACTION,
             FileSystemConnectorOptions.COMPACTION_FILE_SIZE,
             FileSystemConnectorOptions.COMPACTION_PARALLELISM,
-            FileSystemConnectorOptions.SINK_ROLLING_POLICY_INACTIVITY_INTERVAL,
             FileSystemConnectorOptions.SINK_SHUFFLE_BY_PARTITION);
 
     /** What only matters where it is written, or where the planner asks for statistics. */
@@ -59,6 +64,27 @@ public final class FileConnector implements Connector {
 
     /** What waits for its file there is computed again after a crash. */
     private static final Duration ROLLOVER_ELSEWHERE = Duration.ofMinutes(1);
+
+    private final FormatFinder others;
+
+    public FileConnector() {
+        this(FormatFinder.NONE);
+    }
+
+    /** @param others finds the formats that are not built in; a line is an event for them */
+    private FileConnector(FormatFinder others) {
+        this.others = others;
+    }
+
+    @Override
+    public Connector with(ClassLoader userClasses) {
+        return new FileConnector(new HostedFormats(userClasses));
+    }
+
+    @Override
+    public Set<RowKind> sourceRowKinds(TableDefinition table) {
+        return format(new TableOptions(table)).decodedRowKinds();
+    }
 
     @Override
     public String identifier() {
@@ -136,7 +162,7 @@ public final class FileConnector implements Connector {
         Path path = FileLocation.of(common(options));
         Formats.Chosen format = format(options);
         options.withoutEffect(FactoryUtil.SINK_PARALLELISM, "all rows of a partition go to one file");
-        if (!request.insertOnly()) {
+        if (!request.insertOnly() && !format.encodedRowKinds().contains(RowKind.DELETE)) {
             throw options.wrong(
                     "table does not accept updates and deletes: files are append-only",
                     "Write to an upsert-kafka or served table, or aggregate over windows.");
@@ -147,7 +173,9 @@ public final class FileConnector implements Connector {
         boolean isHere = FileLocation.isHere(path);
         PartitionCommits commits = PartitionCommits.of(options);
         if (!isHere && commits != null) {
-            throw options.notNative(FileSystemConnectorOptions.SINK_PARTITION_COMMIT_POLICY_KIND.key());
+            throw options.notNative(
+                    FileSystemConnectorOptions.SINK_PARTITION_COMMIT_POLICY_KIND.key(),
+                    "Partitions are committed only on this machine. Remove the option, or write an Iceberg table.");
         }
         FileSink.Settings settings = new FileSink.Settings(
                 path,
@@ -179,7 +207,14 @@ public final class FileConnector implements Connector {
     }
 
     private static String common(TableOptions options) {
-        options.notNative(NOT_NATIVE);
+        options.notNative(
+                OF_CLASSES, "Use the policy 'success-file', and 'partition.time-extractor.timestamp-pattern'.");
+        options.notNative(
+                OF_SMALL_FILES,
+                "Remove it. Each partition has one file at a time, which grows until 'sink.rolling-policy.file-size' or 'sink.rolling-policy.rollover-interval'.");
+        options.notNative(
+                List.of(FileSystemConnectorOptions.SINK_ROLLING_POLICY_INACTIVITY_INTERVAL),
+                "Use 'sink.rolling-policy.rollover-interval'.");
         options.allow(ELSEWHERE);
         return path(options);
     }
@@ -200,10 +235,10 @@ public final class FileConnector implements Connector {
         return path;
     }
 
-    private static Formats.Chosen format(TableOptions options) {
-        return Formats.find(options, FactoryUtil.FORMAT)
-                .orElseThrow(() ->
-                        options.wrong("option 'format' is missing", "Native formats are csv, json, parquet and raw."));
+    private Formats.Chosen format(TableOptions options) {
+        return Formats.find(options, FactoryUtil.FORMAT, others)
+                .orElseThrow(() -> options.wrong(
+                        "option 'format' is missing", "Formats for files are csv, json, parquet, avro and raw."));
     }
 
     private static Pattern pattern(TableOptions options) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
 import io.millrace.connect.TableOptions;
+import io.millrace.connect.format.CharacterSets;
 import io.millrace.connect.format.FileSample;
 import io.millrace.connect.format.Formats;
 import io.millrace.connect.format.FoundTable;
@@ -16,29 +17,28 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
-import org.jspecify.annotations.Nullable;
 
 /** Finds out how files have to be declared that a statement names: their format, their columns and how they are written. */
 public final class FileInference {
     /** Of many files so many are looked into. */
     private static final int SAMPLES = 5;
 
-    private static final String PARQUET_MARK = "PAR1";
+    /** The formats that are no text, by their first bytes. Flink gives their files no ending. */
+    private static final Map<String, String> BINARY = Map.of("PAR1", "parquet", "Obj\1", "avro");
+
+    private static final int MARK_BYTES = 4;
 
     private FileInference() {}
 
@@ -52,7 +52,9 @@ public final class FileInference {
     public static DeclaredFile find(String path, Map<String, String> given) {
         List<Path> files = files(path);
         try {
-            String format = given.getOrDefault(FactoryUtil.FORMAT.key(), formatOf(files.get(0)));
+            String format = given.containsKey(FactoryUtil.FORMAT.key())
+                    ? given.get(FactoryUtil.FORMAT.key())
+                    : formatOf(files.get(0));
             Map<String, String> known = new LinkedHashMap<>(given);
             known.put(FactoryUtil.FORMAT.key(), format);
             TableOptions options =
@@ -68,12 +70,7 @@ public final class FileInference {
                                 null)
                         .with("path", files.get(0));
             }
-            String charset = samples.stream()
-                    .map(FileSample::charset)
-                    .filter(name -> !name.isEmpty())
-                    .findFirst()
-                    .orElse("");
-            return DeclaredFile.of(path, format, charset, found, given);
+            return DeclaredFile.of(path, format, found, given);
         } catch (IOException | UncheckedIOException e) {
             throw new MillraceException(ErrorCode.IO, "file cannot be read: " + e.getMessage(), null, e)
                     .with("path", files.get(0));
@@ -98,7 +95,7 @@ public final class FileInference {
         }
         Map<String, String> json = Map.of(FactoryUtil.FORMAT.key(), "json");
         TableOptions options = new TableOptions(new TableDefinition("", "", RowType.of(), List.of(), List.of(), json));
-        FileSample sample = new FileSample(Path.of(""), lines.toByteArray(), true, "");
+        FileSample sample = new FileSample(Path.of(""), lines.toByteArray(), true);
         return DeclaredFile.columns(Formats.find(options, FactoryUtil.FORMAT)
                 .orElseThrow()
                 .find(List.of(sample))
@@ -149,10 +146,7 @@ public final class FileInference {
             return files;
         } catch (NotNativeException e) {
             throw new MillraceException(
-                    ErrorCode.NOT_FOUND,
-                    "'" + path + "' cannot be read: there is no " + e.getMessage(),
-                    "Files must be on this machine or in S3: s3://bucket/name.",
-                    e);
+                    ErrorCode.NOT_FOUND, "'" + path + "' cannot be read: there is no " + e.getMessage(), e.hint(), e);
         } catch (IllegalArgumentException | IOException | UncheckedIOException e) {
             throw new MillraceException(
                     ErrorCode.IO, "'" + path + "' cannot be searched for: " + e.getMessage(), null, e);
@@ -179,24 +173,26 @@ public final class FileInference {
 
     /** By the name, or where that says nothing by the first character that is no space. */
     private static String formatOf(Path file) throws IOException {
-        String name = String.valueOf(file.getFileName())
-                .toLowerCase(Locale.ROOT)
-                .replaceFirst("\\.(gz|gzip|bz2|xz|zst|zstd|zip|deflate)$", "");
-        String ending = name.substring(name.lastIndexOf('.') + 1);
         try (InputStream in = Files.newInputStream(file)) {
-            if (new String(in.readNBytes(PARQUET_MARK.length()), StandardCharsets.ISO_8859_1).equals(PARQUET_MARK)) {
-                return "parquet";
+            String binary = BINARY.get(new String(in.readNBytes(MARK_BYTES), StandardCharsets.ISO_8859_1));
+            if (binary != null) {
+                return binary;
             }
         }
+        String ending = StoredFile.innerEnding(file);
         return switch (ending) {
-            case "parquet" -> "parquet";
+            case "parquet", "avro" -> ending;
             case "json", "jsonl", "ndjson", "geojson" -> "json";
             case "csv", "tsv", "tab", "psv" -> "csv";
             default -> {
-                FileSample sample = SampledFiles.read(file, StandardCharsets.ISO_8859_1, "csv");
-                String text =
-                        new String(sample.text(), 0, Math.min(sample.text().length, 1000), StandardCharsets.UTF_8);
-                yield text.stripLeading().matches("(?s)[{\\[].*") ? "json" : "csv";
+                try (InputStream in = StoredFile.open(file, Files.newInputStream(file))) {
+                    byte[] head = FileText.of(in, StandardCharsets.UTF_8).utf8().readNBytes(1000);
+                    yield new String(head, StandardCharsets.UTF_8)
+                                    .stripLeading()
+                                    .matches("(?s)[{\\[].*")
+                            ? "json"
+                            : "csv";
+                }
             }
         };
     }
@@ -206,21 +202,15 @@ public final class FileInference {
         List<FileSample> samples = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Path file = files.get(count == 1 ? 0 : i * (files.size() - 1) / (count - 1));
-            if (format.equals("parquet")) {
-                samples.add(new FileSample(file, new byte[0], false, ""));
+            if (BINARY.containsValue(format)) {
+                samples.add(new FileSample(file, new byte[0], false));
                 continue;
             }
-            FileSample sample = SampledFiles.read(file, charset(options, format), format);
+            FileSample sample = FileText.sample(file, CharacterSets.of(options.under(format + ".")), format);
             if (sample.text().length > 0 || samples.isEmpty()) {
                 samples.add(sample);
             }
         }
         return samples;
-    }
-
-    private static @Nullable Charset charset(TableOptions options, String format) {
-        return options.find(ConfigOptions.key(format + ".charset").stringType().noDefaultValue())
-                .map(Charset::forName)
-                .orElse(null);
     }
 }

@@ -68,7 +68,9 @@ public final class FileLocation {
         String scheme = isInBucket(text) ? S3 : remote.group(1);
         boolean isInstalled = isInstalled(scheme);
         if (!isInstalled && !(scheme.equals(S3) && Buckets.PROVIDER.isPresent())) {
-            throw new NotNativeException("file system '" + remote.group(1) + "'");
+            throw new NotNativeException(
+                    "file system '" + remote.group(1) + "'",
+                    "Files must be on this machine or in S3: s3://bucket/name. Mount other stores as a folder, or use their S3 endpoint.");
         }
         try {
             String path = remote.group(3);
@@ -100,7 +102,8 @@ public final class FileLocation {
         all.put("defaults", Map.copyOf(JOB_SETTINGS));
         try {
             return Buckets.PROVIDER
-                    .orElseThrow(() -> new NotNativeException("file system 's3'"))
+                    .orElseThrow(() ->
+                            new NotNativeException("file system 's3'", "Add millrace-connect-s3 to the class path."))
                     .newFileSystem(uri, all);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -4,13 +4,13 @@ import io.millrace.connect.format.DecodeException;
 import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.FileFormat;
 import io.millrace.connect.format.Framing;
-import io.millrace.connect.format.Utf8;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.Limits;
 import io.millrace.dataflow.DeadLetter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -30,6 +30,7 @@ final class FileRecords implements Records {
     private final Decoder.RowEnd rowEnd;
     private final ReadBytes stored;
     private final InputStream in;
+    private final Charset charset;
 
     // What the beginning of the file says.
     private final Framing framing;
@@ -61,17 +62,20 @@ final class FileRecords implements Records {
             into.endRow(rowKind);
         };
         this.stored = new ReadBytes(Files.newInputStream(file));
-        this.in = open(file, stored, settings.format().charset());
+        FileText text = open(file, stored, settings.format().charset());
+        this.in = text.utf8();
+        this.charset = text.charset();
         FileFormat.Reading reading = begin();
         this.framing = reading.framing();
         this.decoder = reading.decoder();
         this.head = reading.head();
     }
 
-    private static InputStream open(Path file, ReadBytes stored, @Nullable Charset charset) throws IOException {
+    /** @param charset null if the bytes are read as they are */
+    private static FileText open(Path file, ReadBytes stored, @Nullable Charset charset) throws IOException {
         InputStream text = StoredFile.open(file, stored);
         try {
-            return charset == null ? text : Utf8Stream.of(text, charset);
+            return charset == null ? new FileText(text, StandardCharsets.UTF_8) : FileText.of(text, charset);
         } catch (IOException e) {
             text.close();
             throw e;
@@ -171,14 +175,14 @@ final class FileRecords implements Records {
 
     @Override
     public DeadLetter letter(String reason) {
-        boolean otherCharacters = reason.startsWith(Utf8.NOT_UTF8);
+
         return new DeadLetter(
                 Arrays.copyOfRange(bytes, framing.start(), framing.start() + size()),
                 file.toString(),
                 -1,
                 framing.line(),
                 metadata.modifiedMillis(),
-                otherCharacters ? reason + settings.otherCharacters() : reason);
+                FileText.explained(reason, charset, settings.formatName()));
     }
 
     @Override

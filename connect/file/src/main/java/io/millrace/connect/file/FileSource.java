@@ -60,12 +60,7 @@ final class FileSource implements DecodingSource {
             FileColumns metadata,
             FolderColumns folders,
             AbsentColumns columns,
-            long limit) {
-        /** What to do about files that are not in UTF-8. */
-        String otherCharacters() {
-            return "; the option '" + formatName + ".charset' sets another encoding";
-        }
-    }
+            long limit) {}
 
     private final Settings settings;
     private final EventsAgain events;

@@ -61,7 +61,9 @@ final class PartitionCommits {
             return null;
         }
         if (!Arrays.stream(policies.split(",")).allMatch(PartitionCommitPolicy.SUCCESS_FILE::equalsIgnoreCase)) {
-            throw options.notNative(FileSystemConnectorOptions.SINK_PARTITION_COMMIT_POLICY_KIND.key());
+            throw options.notNative(
+                    FileSystemConnectorOptions.SINK_PARTITION_COMMIT_POLICY_KIND.key(),
+                    "The only policy is 'success-file'.");
         }
         return new PartitionCommits(
                 CommitTrigger.of(options),
@@ -69,10 +71,11 @@ final class PartitionCommits {
                 options.get(FileSystemConnectorOptions.SINK_PARTITION_COMMIT_SUCCESS_FILE_NAME));
     }
 
-    /** For a table of which no partitions are committed: options that say how are left to Flink, they are not ignored. */
+    /** For a table of which no partitions are committed. */
     private static void refuse(TableOptions options) {
-        options.notNative(OF_COMMITS);
-        options.notNative(OF_PARTITION_TIME);
+        String hint = "It needs PARTITIONED BY, and 'sink.partition-commit.policy.kind' = 'success-file'.";
+        options.notNative(OF_COMMITS, hint);
+        options.notNative(OF_PARTITION_TIME, hint);
     }
 
     /** Fails if a partition could never be complete: then nothing is to be written to it. */

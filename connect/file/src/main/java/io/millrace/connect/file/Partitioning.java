@@ -36,8 +36,10 @@ record Partitioning(List<String> keys, List<Integer> columns, List<LogicalType> 
         for (String key : table.partitionKeys()) {
             int column = physical.getFieldIndex(key);
             if (!hasName(physical.getTypeAt(column))) {
-                throw new NotNativeException("PARTITIONED BY a column of type "
-                        + physical.getTypeAt(column).asSummaryString() + " of table " + table.name());
+                throw new NotNativeException(
+                        "PARTITIONED BY a column of type "
+                                + physical.getTypeAt(column).asSummaryString() + " of table " + table.name(),
+                        "Partition by text, a whole number or a date, such as DATE_FORMAT(ts, 'yyyy-MM-dd').");
             }
             columns.add(column);
             types.add(physical.getTypeAt(column));

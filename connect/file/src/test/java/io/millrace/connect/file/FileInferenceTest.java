@@ -190,16 +190,19 @@ class FileInferenceTest {
     @Test
     void characterSets() throws Exception {
         String text = "städte,n\nKöln,1\nÅbo,2\n";
-        assertThat(words(find("a.csv", text.getBytes(Charset.forName("windows-1252")))))
-                .isEqualTo("`städte` STRING, `n` BIGINT, 'csv.charset' = 'windows-1252'");
+        assertThatThrownBy(() -> find("a.csv", "id,name\n1,Łódź\n".getBytes(Charset.forName("windows-1250"))))
+                .hasMessage("line 2 of the file is not UTF-8 text (path=" + folder.resolve("a.csv") + ")")
+                .isInstanceOfSatisfying(
+                        MillraceException.class, e -> assertThat(e.hint()).contains("'csv.charset'"));
+        assertThatThrownBy(() -> find("a.csv", "a,n\n".getBytes(StandardCharsets.UTF_16LE)))
+                .hasMessageStartingWith("line 1 of the file is not UTF-8 text");
         assertThat(words(find("a.csv", ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE))))
                 .isEqualTo("`städte` STRING, `n` BIGINT");
         assertThat(words(find("a.csv", "\uFEFF" + text))).isEqualTo("`städte` STRING, `n` BIGINT");
 
         byte[] russian = "город,n\nМосква,1\n".getBytes(Charset.forName("windows-1251"));
-        assertThatThrownBy(() -> find("a.csv", russian))
-                .isInstanceOf(MillraceException.class)
-                .hasMessageStartingWith("file is not UTF-8, and the encoding of line 1 cannot be detected");
+        assertThatThrownBy(() -> find("a.csv", russian, "csv.charset", "US-ASCII"))
+                .hasMessageStartingWith("line 1 of the file is not US-ASCII text");
         assertThat(words(find("a.csv", russian, "csv.charset", "windows-1251")))
                 .isEqualTo("`город` STRING, `n` BIGINT, 'csv.charset' = 'windows-1251'");
     }
@@ -273,6 +276,6 @@ class FileInferenceTest {
                 .satisfies(e -> assertThat(((MillraceException) e).hint()).isEqualTo("Did you mean 'sales.csv'?"));
         assertThatThrownBy(() -> find("empty.csv", "")).hasMessageStartingWith("file is empty: it has no columns");
         assertThatThrownBy(() -> find("book.xlsx", "\u00D0\u00CF\u0011\u00E0".getBytes(StandardCharsets.ISO_8859_1)))
-                .hasMessageStartingWith("file is not text: it is an Excel workbook");
+                .hasMessageStartingWith("line 1 of the file is not UTF-8 text");
     }
 }

@@ -3,7 +3,6 @@ package io.millrace.connect.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.testkit.RecordedSplits;
 import java.io.ByteArrayOutputStream;
@@ -135,7 +134,10 @@ class SavedFilesTest {
             for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE")) {
                 assertRead(text.getKey(), ("\uFEFF" + text.getValue()).getBytes(Charset.forName(charset)));
             }
-            assertRead(text.getKey(), text.getValue().getBytes(StandardCharsets.UTF_16LE));
+            byte[] unmarked = text.getValue().getBytes(StandardCharsets.UTF_16LE);
+            assertThat(read(text.getKey(), "a", unmarked, Map.of(text.getKey() + ".charset", "UTF-16LE"))
+                            .rows(TYPE))
+                    .isEqualTo(ROWS);
         }
         byte[] windows = CSV.getBytes(Charset.forName("windows-1252"));
         RecordedSplits read = read("csv", "a.csv", windows, Map.of());
@@ -150,6 +152,18 @@ class SavedFilesTest {
     }
 
     @Test
+    void invalidBytesOfAnotherCharacterSetCostOnlyTheirLine() throws Exception {
+        byte[] bytes = CSV.replace("Birnen", "Bir\u0081nen").getBytes(StandardCharsets.ISO_8859_1);
+
+        RecordedSplits read = read("csv", "a.csv", bytes, Map.of("csv.charset", "windows-1252"));
+
+        assertThat(read.rows(TYPE)).containsExactly(ROWS.get(0), ROWS.get(2));
+        assertThat(reasons(read))
+                .containsExactly(
+                        "3 not windows-1252: the line has invalid bytes; the option 'csv.charset' sets another encoding");
+    }
+
+    @Test
     void compressedFiles() throws Exception {
         byte[] text = CSV.getBytes(StandardCharsets.UTF_8);
         for (String kind : List.of("gz", "bzip2", "xz", "zstd", "deflate")) {
@@ -158,28 +172,20 @@ class SavedFilesTest {
             assertThat(read.deadLetters()).as(name).isEmpty();
             assertThat(read.rows(TYPE)).as(name).isEqualTo(ROWS);
         }
-        // Without a name that tells it, and in two parts, as appending to such a file leaves it.
+        // In two parts, as appending to such a file leaves it.
         ByteArrayOutputStream parts = new ByteArrayOutputStream();
         parts.write(compressed("gz", CSV.substring(0, 50).getBytes(StandardCharsets.UTF_8)));
         parts.write(compressed("gz", CSV.substring(50).getBytes(StandardCharsets.UTF_8)));
-        assertThat(read("csv", "b.csv", parts.toByteArray(), Map.of()).rows(TYPE))
+        assertThat(read("csv", "b.csv.gz", parts.toByteArray(), Map.of()).rows(TYPE))
                 .isEqualTo(ROWS);
         assertThat(read("csv", "c.zip", zip(text, "fruit.csv"), Map.of()).rows(TYPE))
                 .isEqualTo(ROWS);
     }
 
     @Test
-    void filesThatAreNoText() throws Exception {
-        assertThatThrownBy(() ->
-                        read("csv", "a.xlsx", zip(new byte[9], "[Content_Types].xml", "xl/workbook.xml"), Map.of()))
-                .isInstanceOfSatisfying(
-                        MillraceException.class, e -> assertThat(e.hint()).isEqualTo("Save it as CSV."))
-                .hasMessageStartingWith("file is not text: it is an Excel workbook");
-        assertThatThrownBy(() ->
-                        read("json", "a.parquet", "PAR1\u0015\0\u0015".getBytes(StandardCharsets.US_ASCII), Map.of()))
-                .hasMessageStartingWith("file is not text: it is a Parquet file");
+    void anArchiveMustHaveOneFile() {
         assertThatThrownBy(() -> read("csv", "a.zip", zip(new byte[9], "a.csv", "b.csv"), Map.of()))
-                .hasMessageStartingWith("file is not text: it is a ZIP archive of 2 files");
+                .hasMessageStartingWith("the ZIP archive has 2 files instead of one");
     }
 
     /** What is above a header is no event, and said; a header that lacks a column is not guessed at. */

@@ -59,7 +59,7 @@ record JdbcOptions(
     static JdbcOptions read(TableOptions options, List<List<ConfigOption<?>>> others) {
         others.forEach(options::allow);
         String url = options.get(JdbcConnectorOptions.URL).trim();
-        options.notNative(List.of(JdbcConnectorOptions.COMPATIBLE_MODE));
+        options.notNative(List.of(JdbcConnectorOptions.COMPATIBLE_MODE), "Remove it: the URL selects the dialect.");
         Dialect dialect = Dialect.of(url);
         if (dialect == null) {
             String kind = url.replaceFirst("(?s)^(jdbc:[^:]*).*", "$1");

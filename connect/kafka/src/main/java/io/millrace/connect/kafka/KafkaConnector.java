@@ -308,8 +308,10 @@ public final class KafkaConnector implements KafkaBackedConnector {
             case "default", "round-robin" -> NOT_BY_WRITER;
             case "fixed" -> options.find(SINK_PARALLELISM).orElse(Integer.MAX_VALUE);
             default ->
-                throw new NotNativeException("the partitioner class '" + partitioner + "' of table "
-                        + options.table().name());
+                throw new NotNativeException(
+                        "the partitioner class '" + partitioner + "' of table "
+                                + options.table().name(),
+                        "Use 'default' with 'key.fields', which keeps equal keys in one partition; or 'fixed' or 'round-robin'.");
         };
     }
 

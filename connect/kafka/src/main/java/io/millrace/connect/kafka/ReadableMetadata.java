@@ -5,6 +5,7 @@ import io.millrace.data.BytesColumnBuilder;
 import io.millrace.data.ColumnBuilder;
 import io.millrace.data.IntColumnBuilder;
 import io.millrace.data.LongColumnBuilder;
+import io.millrace.data.NotNativeException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -94,7 +95,9 @@ enum ReadableMetadata implements EventMetadata {
         List<EventMetadata> found = new ArrayList<>();
         for (String key : keys) {
             if (key.startsWith("value.")) {
-                throw options.notNative("metadata '" + key + "'");
+                throw new NotNativeException(
+                        "metadata '" + key + "' of table " + options.table().name(),
+                        "Read the topic with the format 'json', and declare the event's own fields, such as source ROW<ts_ms BIGINT>.");
             }
             found.add(Arrays.stream(values())
                     .filter(metadata -> metadata.key.equals(key))

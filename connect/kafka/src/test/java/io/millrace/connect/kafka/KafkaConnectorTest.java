@@ -200,14 +200,14 @@ class KafkaConnectorTest {
     }
 
     @Test
-    void formatsThatAreNotNativeAreLeftToFlink() {
+    void aFormatThatIsNotInstalledIsRefused() {
         assertThatThrownBy(() -> KafkaConnector.ofEvents().createSource(all(with(EVENTS, "format", "protobuf"))))
                 .isInstanceOf(NotNativeException.class)
                 .hasMessageContaining("format 'protobuf'");
     }
 
     @Test
-    void metadataOfAFormatIsLeftToFlink() {
+    void metadataOfAFormatIsRefused() {
         SourceRequest request = withMetadata(EVENTS, List.of("value.source.table"), List.of(VarCharType.STRING_TYPE));
         assertThatThrownBy(() -> KafkaConnector.ofEvents().createSource(request))
                 .isInstanceOf(NotNativeException.class)

@@ -272,7 +272,7 @@ class KafkaSinkTest {
     }
 
     @Test
-    void partitionerClassesAreLeftToFlink() {
+    void partitionerClassesAreRefused() {
         assertThatThrownBy(() -> sink(events("t", "sink.partitioner", "org.example.Mine"), INSERTS))
                 .isInstanceOf(NotNativeException.class)
                 .hasMessageContaining("org.example.Mine");

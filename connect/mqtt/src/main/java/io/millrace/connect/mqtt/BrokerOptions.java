@@ -84,12 +84,12 @@ record BrokerOptions(
         }
         Map<String, String> stores = options.allUnder(TLS);
         Optional<String> unknown = stores.keySet().stream()
-                .filter(key -> !key.matches("(trust|key)store\\.(location|password)"))
+                .filter(key -> !TlsStores.OPTIONS.contains(key))
                 .findFirst();
         if (unknown.isPresent()) {
             throw options.wrong(
                     "option '" + TLS + unknown.get() + "' is not known",
-                    "There are 'ssl.truststore.location', 'ssl.keystore.location', and '.password' for both.");
+                    "There are 'ssl." + String.join("', 'ssl.", TlsStores.OPTIONS) + "'.");
         }
         if (!stores.isEmpty() && !isEncrypted) {
             throw options.wrong("'ssl.*' is given for a connection without TLS", "Begin 'url' with mqtts://.");

@@ -371,6 +371,8 @@ class MqttConnectorTest {
                     Mosquitto.USER,
                     "password",
                     Mosquitto.PASSWORD,
+                    "ssl.truststore.type",
+                    "PEM",
                     "ssl.truststore.location",
                     broker.folder().resolve("certificate.pem").toString());
             try (Sink sink = sink(options)) {

@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The name of a file in a statement: a string where a table is expected, which has no other meaning in SQL.
@@ -17,6 +19,9 @@ import java.util.Set;
 public record FileName(SqlToken literal, Map<String, String> options) {
     private static final Set<String> END_OF_FROM = Set.of(
             "WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "OFFSET", "FETCH", "UNION", "INTERSECT", "EXCEPT");
+
+    private static final Pattern HINT =
+            Pattern.compile("(?i)\\s*/\\*\\+\\s*OPTIONS\\s*\\((?:'[^'*]*+'|[\\s,=])*+\\)\\s*\\*/");
 
     /** What is open between two brackets. */
     private static final class Level {
@@ -59,6 +64,32 @@ public record FileName(SqlToken literal, Map<String, String> options) {
             }
         }
         return names;
+    }
+
+    /** Adds the tokens of the hints behind file names, which PostgreSQL's lexer has skipped as comments. */
+    static List<SqlToken> withHints(List<SqlToken> tokens, String text) {
+        List<SqlToken> all = new ArrayList<>(tokens);
+        for (FileName name : in(tokens)) {
+            Matcher hint = HINT.matcher(text).region(name.literal().end(), text.length());
+            if (hint.lookingAt()) {
+                all.addAll(all.indexOf(name.literal()) + 1, SqlLexer.tokens(hint.group(), hint.start()));
+            }
+        }
+        return all;
+    }
+
+    /** The reverse, for PostgreSQL's parsers. */
+    static List<SqlToken> withoutHints(List<SqlToken> tokens) {
+        List<SqlToken> others = new ArrayList<>();
+        boolean isInHint = false;
+        for (SqlToken token : tokens) {
+            isInHint |= token.isSymbol("/*+");
+            if (!isInHint) {
+                others.add(token);
+            }
+            isInHint &= !token.isSymbol("*/");
+        }
+        return others;
     }
 
     /** Whether what stands at {@code index} in a FROM clause is a table. */

@@ -64,7 +64,7 @@ public final class FileSchema {
 
     /** The tokens of a statement in PostgreSQL's dialect, as its parsers take them. */
     public static List<Token> tokensOf(SqlStatement statement) {
-        return statement.tokens().stream()
+        return FileName.withoutHints(statement.tokens()).stream()
                 .map(token -> new Token(Token.Kind.valueOf(token.kind().name()), token.text(), token.start()))
                 .toList();
     }

@@ -50,7 +50,7 @@ public enum SqlDialect {
 
     /** The tokens from an offset up to and including the next semicolon. */
     List<SqlToken> tokensOfStatement(String text, int from) throws SqlLexer.UnclosedException {
-        return this == FLINK ? SqlLexer.statement(text, from) : postgresTokens(text, from);
+        return this == FLINK ? SqlLexer.statement(text, from) : FileName.withHints(postgresTokens(text, from), text);
     }
 
     static List<SqlToken> postgresTokens(String text, int from) {

@@ -106,7 +106,7 @@ public final class Schemas {
             client = new SchemaRegistryClient(
                     HttpClients.create(TIMEOUT),
                     List.of(url),
-                    SchemaRegistryClient.basicAuthorization(url.getUserInfo()),
+                    SchemaRegistryClient.Credentials.basic(url.getUserInfo()),
                     TIMEOUT);
         }
         return client;

@@ -2,21 +2,19 @@ package io.millrace.connect.avro;
 
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.avro.AvroWriter.Place;
+import io.millrace.connect.format.BinaryEventFormat;
 import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
-import io.millrace.connect.format.FileFormat;
-import io.millrace.connect.format.Format;
 import io.millrace.connect.registry.EventSchemas;
 import io.millrace.connect.registry.RegistryOptions;
 import io.millrace.connect.registry.SchemaRegistry;
-import io.millrace.data.NotNativeException;
 import java.util.function.Supplier;
 import org.apache.avro.Schema;
 
 /** {@code 'format' = 'avro-confluent'}: records that begin with the id of their schema, which is in a registry. */
-public final class AvroConfluentFormat implements Format {
+public final class AvroConfluentFormat implements BinaryEventFormat {
     @Override
     public String identifier() {
         return "avro-confluent";
@@ -40,16 +38,5 @@ public final class AvroConfluentFormat implements Format {
             schema.writeHeader(into);
             root.writeRow(batch, row, columns, into);
         };
-    }
-
-    /** Nothing in a file would tell one event from the next. */
-    @Override
-    public FileFormat files(TableOptions options, DecoderRequest request) {
-        throw new NotNativeException("files in format 'avro-confluent'");
-    }
-
-    @Override
-    public byte[] fileHeader(TableOptions options, EncoderRequest request) {
-        throw new NotNativeException("files in format 'avro-confluent'");
     }
 }

@@ -4,7 +4,6 @@ import io.millrace.connect.format.BinaryCursor;
 import io.millrace.connect.format.DecodeException;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.FieldSpelling;
-import io.millrace.data.NotNativeException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -165,7 +164,7 @@ final class AvroResolution {
             case MAP -> map(writer, reader, ((MapType) type).getValueType());
             case MULTISET -> map(writer, reader, new IntType(false));
             case ROW -> row(writer, reader, (RowType) type, neededFields);
-            default -> throw new NotNativeException("type " + type + " in format 'avro'");
+            default -> throw AvroSchemas.notNative(type);
         };
         if (field == null && (isMixed || isConverted(writer, type))) {
             field = ConvertedField.of(writer, type);

@@ -15,6 +15,7 @@ import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.IntType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.MapType;
 import org.apache.flink.table.types.logical.MultisetType;
 import org.apache.flink.table.types.logical.RowType;
@@ -24,6 +25,7 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 final class AvroSchemas {
     private static final String NAME_OF_TABLES = "org.apache.flink.avro.generated.record";
     private static final int MOST_DIGITS_OF_MILLIS = 3;
+    private static final int MOST_DIGITS_OF_MICROS = 6;
 
     /** How many of a unit are in a millisecond, by the names of Avro and, where there is none, of Debezium. */
     private static final Map<String, Long> PER_MILLI = Map.ofEntries(
@@ -163,10 +165,15 @@ final class AvroSchemas {
 
     /** The schema of a table's rows. */
     static Schema ofTable(RowType type) {
-        return of(type, NAME_OF_TABLES);
+        return of(type, NAME_OF_TABLES, true);
     }
 
-    private static Schema of(org.apache.flink.table.types.logical.LogicalType type, String name) {
+    /** @param isLegacy false gives timestamps without a zone Avro's local types, and allows microseconds */
+    static Schema ofFile(RowType type, boolean isLegacy) {
+        return record(type, NAME_OF_TABLES, isLegacy);
+    }
+
+    private static Schema of(org.apache.flink.table.types.logical.LogicalType type, String name, boolean isLegacy) {
         Schema schema = switch (type.getTypeRoot()) {
             case NULL -> Schema.create(Schema.Type.NULL);
             case BOOLEAN -> Schema.create(Schema.Type.BOOLEAN);
@@ -179,22 +186,24 @@ final class AvroSchemas {
             case DATE -> LogicalTypes.date().addToSchema(Schema.create(Schema.Type.INT));
             case TIME_WITHOUT_TIME_ZONE -> ofMillis(type, LogicalTypes.timeMillis(), Schema.create(Schema.Type.INT));
             case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                ofMillis(type, LogicalTypes.timestampMillis(), Schema.create(Schema.Type.LONG));
+                isLegacy
+                        ? ofMillis(type, LogicalTypes.timestampMillis(), Schema.create(Schema.Type.LONG))
+                        : timestamp(type);
             case DECIMAL -> {
                 DecimalType decimal = (DecimalType) type;
                 yield LogicalTypes.decimal(decimal.getPrecision(), decimal.getScale())
                         .addToSchema(Schema.create(Schema.Type.BYTES));
             }
-            case ARRAY -> Schema.createArray(of(((ArrayType) type).getElementType(), name));
+            case ARRAY -> Schema.createArray(of(((ArrayType) type).getElementType(), name, isLegacy));
             case MAP -> {
                 requireText(((MapType) type).getKeyType(), type);
-                yield Schema.createMap(of(((MapType) type).getValueType(), name));
+                yield Schema.createMap(of(((MapType) type).getValueType(), name, isLegacy));
             }
             case MULTISET -> {
                 requireText(((MultisetType) type).getElementType(), type);
-                yield Schema.createMap(of(new IntType(), name));
+                yield Schema.createMap(of(new IntType(), name, isLegacy));
             }
-            case ROW -> record((RowType) type, name);
+            case ROW -> record((RowType) type, name, isLegacy);
             default -> throw notNative(type);
         };
         return type.isNullable() && schema.getType() != Schema.Type.NULL
@@ -202,16 +211,28 @@ final class AvroSchemas {
                 : schema;
     }
 
-    private static Schema record(RowType type, String name) {
+    private static Schema record(RowType type, String name, boolean isLegacy) {
         List<Schema.Field> fields = new ArrayList<>();
         for (RowType.RowField field : type.getFields()) {
-            Schema schema = of(field.getType(), name + "_" + field.getName());
+            Schema schema = of(field.getType(), name + "_" + field.getName(), isLegacy);
             fields.add(
                     field.getType().isNullable()
                             ? new Schema.Field(field.getName(), schema, null, Schema.Field.NULL_DEFAULT_VALUE)
                             : new Schema.Field(field.getName(), schema));
         }
         return Schema.createRecord(name, null, null, false, fields);
+    }
+
+    private static Schema timestamp(org.apache.flink.table.types.logical.LogicalType type) {
+        int precision = LogicalTypeChecks.getPrecision(type);
+        if (precision > MOST_DIGITS_OF_MICROS) {
+            throw notNative(type);
+        }
+        boolean isMillis = precision <= MOST_DIGITS_OF_MILLIS;
+        LogicalType unit = type.is(LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE)
+                ? isMillis ? LogicalTypes.localTimestampMillis() : LogicalTypes.localTimestampMicros()
+                : isMillis ? LogicalTypes.timestampMillis() : LogicalTypes.timestampMicros();
+        return unit.addToSchema(Schema.create(Schema.Type.LONG));
     }
 
     private static Schema ofMillis(
@@ -230,7 +251,11 @@ final class AvroSchemas {
         }
     }
 
-    private static NotNativeException notNative(org.apache.flink.table.types.logical.LogicalType type) {
-        return new NotNativeException("type " + type + " in format 'avro'");
+    static NotNativeException notNative(org.apache.flink.table.types.logical.LogicalType type) {
+        return new NotNativeException(
+                "type " + type + " in format 'avro'",
+                type.is(LogicalTypeFamily.DATETIME)
+                        ? "Declare the column with the precision 3. In a file, 'avro.timestamp_mapping.legacy' = 'false' allows timestamps with 6."
+                        : "Cast the value to text, or use the format 'json'. The keys of a map must be text.");
     }
 }

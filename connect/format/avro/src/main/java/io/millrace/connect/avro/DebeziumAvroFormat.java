@@ -3,17 +3,15 @@ package io.millrace.connect.avro;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.avro.AvroWriter.Place;
 import io.millrace.connect.avro.DebeziumAvroDecoder.Envelope;
+import io.millrace.connect.format.BinaryEventFormat;
 import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
-import io.millrace.connect.format.FileFormat;
-import io.millrace.connect.format.Format;
 import io.millrace.connect.registry.EventSchemas;
 import io.millrace.connect.registry.RegistryOptions;
 import io.millrace.connect.registry.SchemaRegistry;
 import io.millrace.data.Batch;
-import io.millrace.data.NotNativeException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +23,7 @@ import org.apache.flink.table.types.logical.VarCharType;
 import org.apache.flink.types.RowKind;
 
 /** {@code 'format' = 'debezium-avro-confluent'}: changes of a database, in records as those of {@code avro-confluent}. */
-public final class DebeziumAvroFormat implements Format {
+public final class DebeziumAvroFormat implements BinaryEventFormat {
     private static final StringData CREATED = StringData.fromString("c");
     private static final StringData DELETED = StringData.fromString("d");
 
@@ -82,16 +80,5 @@ public final class DebeziumAvroFormat implements Format {
                 operation.write(DELETED, into);
             }
         };
-    }
-
-    /** Nothing in a file would tell one event from the next. */
-    @Override
-    public FileFormat files(TableOptions options, DecoderRequest request) {
-        throw new NotNativeException("files in format 'debezium-avro-confluent'");
-    }
-
-    @Override
-    public byte[] fileHeader(TableOptions options, EncoderRequest request) {
-        throw new NotNativeException("files in format 'debezium-avro-confluent'");
     }
 }

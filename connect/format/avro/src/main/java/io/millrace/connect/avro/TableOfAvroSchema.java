@@ -39,6 +39,21 @@ public final class TableOfAvroSchema implements TableOfSchema {
     /** For decimals whose schema has no scale. */
     private static final int DEFAULT_SCALE = 18;
 
+    /** Whether timestamps get the precision of their unit. Flink's formats for topics allow only milliseconds. */
+    private final boolean isExact;
+
+    public TableOfAvroSchema() {
+        this(false);
+    }
+
+    private TableOfAvroSchema(boolean isExact) {
+        this.isExact = isExact;
+    }
+
+    static Description ofFile(Schema schema) {
+        return new TableOfAvroSchema(true).describe(AvroSchemas.withoutNull(schema), "avro");
+    }
+
     @Override
     public String schemaType() {
         return "AVRO";
@@ -50,6 +65,10 @@ public final class TableOfAvroSchema implements TableOfSchema {
         boolean isChange = schema.getType() == Schema.Type.RECORD
                 && List.of("before", "after", "op").stream().allMatch(name -> schema.getField(name) != null);
         Schema row = isChange ? AvroSchemas.withoutNull(schema.getField("after").schema()) : schema;
+        return describe(row, isChange ? "debezium-avro-confluent" : "avro-confluent");
+    }
+
+    private Description describe(Schema row, String format) {
         if (row.getType() != Schema.Type.RECORD) {
             throw new MillraceException(
                     ErrorCode.DATA, "The schema is " + AvroSchemas.name(row) + ", not a record: it has no columns");
@@ -62,11 +81,11 @@ public final class TableOfAvroSchema implements TableOfSchema {
                     found -> columns.add(new Column(field.name(), found, field.doc())),
                     () -> notes.add("'" + field.name() + "' is left out: SQL has no matching type."));
         }
-        return new Description(isChange ? "debezium-avro-confluent" : "avro-confluent", columns, notes);
+        return new Description(format, columns, notes);
     }
 
     /** @param outer the records that this one is in: a type cannot hold itself */
-    private static Optional<LogicalType> type(Schema nullable, Set<Schema> outer) {
+    private Optional<LogicalType> type(Schema nullable, Set<Schema> outer) {
         Schema schema = AvroSchemas.withoutNull(nullable);
         return switch (schema.getType()) {
             case BOOLEAN -> Optional.of(new BooleanType());
@@ -90,7 +109,7 @@ public final class TableOfAvroSchema implements TableOfSchema {
         };
     }
 
-    private static Optional<LogicalType> row(Schema record, Set<Schema> outer) {
+    private Optional<LogicalType> row(Schema record, Set<Schema> outer) {
         if (!outer.add(record)) {
             return Optional.empty();
         }
@@ -103,7 +122,7 @@ public final class TableOfAvroSchema implements TableOfSchema {
     }
 
     /** A union of plain numbers is BIGINT or DOUBLE; any other union of scalars is STRING. */
-    private static Optional<LogicalType> union(Schema union, Set<Schema> outer) {
+    private Optional<LogicalType> union(Schema union, Set<Schema> outer) {
         List<Schema> branches = union.getTypes().stream()
                 .filter(branch -> branch.getType() != Schema.Type.NULL)
                 .toList();
@@ -125,15 +144,16 @@ public final class TableOfAvroSchema implements TableOfSchema {
     }
 
     /** An instant that is written as a number is a TIMESTAMP, as in Flink's format. */
-    private static LogicalType temporalOr(Schema schema, LogicalType plain) {
+    private LogicalType temporalOr(Schema schema, LogicalType plain) {
+        int digits = MILLIS + (isExact ? (int) Math.round(Math.log10((double) AvroSchemas.perMilli(schema))) : 0);
         return switch (AvroSchemas.temporal(schema)) {
             case DATE -> new DateType();
             case TIME -> new TimeType(MILLIS);
-            case LOCAL_TIMESTAMP -> new TimestampType(MILLIS);
+            case LOCAL_TIMESTAMP -> new TimestampType(digits);
             case INSTANT ->
                 schema.getType() == Schema.Type.STRING
                         ? new LocalZonedTimestampType(MILLIS)
-                        : new TimestampType(MILLIS);
+                        : new TimestampType(digits);
             case NONE -> plain;
         };
     }

@@ -3,12 +3,14 @@ package io.millrace.connect.avro;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -29,6 +31,9 @@ final class StandInRegistry implements AutoCloseable {
 
     /** The requests that have come, such as {@code GET /schemas/ids/1}. */
     final Queue<String> requests = new ConcurrentLinkedQueue<>();
+
+    /** The headers of the last request for a schema. */
+    volatile Headers headers = new Headers();
 
     private final int port;
     private HttpServer server;
@@ -94,6 +99,11 @@ final class StandInRegistry implements AutoCloseable {
             String path = exchange.getRequestURI().getPath();
             requests.add(exchange.getRequestMethod() + " " + path);
             String header = exchange.getRequestHeaders().getFirst("Authorization");
+            if (path.equals("/token")) {
+                issueToken(exchange, header);
+                return;
+            }
+            headers = exchange.getRequestHeaders();
             if (authorization != null && !authorization.equals(header)) {
                 answer(exchange, 401, error(401, "Unauthorized"));
             } else if (path.startsWith("/schemas/ids/")) {
@@ -117,6 +127,18 @@ final class StandInRegistry implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** For the client {@code me:secret}, a token that repeats its request and lasts an hour. */
+    private static void issueToken(HttpExchange exchange, @Nullable String login) throws IOException {
+        String form = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+        boolean isKnown = "Basic bWU6c2VjcmV0".equals(login);
+        answer(
+                exchange,
+                isKnown ? 200 : 401,
+                isKnown
+                        ? JSON.createObjectNode().put("access_token", form).put("expires_in", 3600)
+                        : JSON.createObjectNode().put("error", "invalid_client"));
     }
 
     private void register(HttpExchange exchange, String subject) throws IOException {

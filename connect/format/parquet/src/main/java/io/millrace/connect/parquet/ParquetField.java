@@ -106,7 +106,9 @@ final class ParquetField {
                         .as(LogicalTypeAnnotation.timestampType(
                                 type.is(LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE), unit(type)));
             case DECIMAL -> decimal((DecimalType) type, repetition);
-            default -> throw new NotNativeException("type " + type + " in format 'parquet'");
+            default ->
+                throw new NotNativeException(
+                        "type " + type + " in format 'parquet'", "Cast the value to text, or to a ROW of other types.");
         };
     }
 

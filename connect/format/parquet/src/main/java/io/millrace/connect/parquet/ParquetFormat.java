@@ -10,13 +10,9 @@ import io.millrace.connect.format.FileFormat;
 import io.millrace.connect.format.FileSample;
 import io.millrace.connect.format.Format;
 import io.millrace.connect.format.FoundTable;
-import io.millrace.connect.format.RowFile;
-import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
-import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +24,6 @@ import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.parquet.hadoop.ParquetFileReader;
 import org.apache.parquet.hadoop.metadata.CompressionCodecName;
-import org.jspecify.annotations.Nullable;
 
 /** {@code 'format' = 'parquet'}, for files. */
 public final class ParquetFormat implements Format {
@@ -63,22 +58,7 @@ public final class ParquetFormat implements Format {
     public FileFormat files(TableOptions options, DecoderRequest request) {
         ZoneId zone = ParquetValue.zone(options.get(UTC));
         codec(options);
-        return new FileFormat() {
-            @Override
-            public RowFile open(Path file) throws IOException {
-                return new ParquetRows(file, request, zone);
-            }
-
-            @Override
-            public @Nullable Charset charset() {
-                return null;
-            }
-
-            @Override
-            public Reading begin(byte[] bytes, int from, int to, boolean whole) {
-                throw new MillraceException(ErrorCode.USAGE, "a Parquet file has no lines of text");
-            }
-        };
+        return FileFormat.rows(file -> new ParquetRows(file, request, zone));
     }
 
     @Override

@@ -115,7 +115,7 @@ class ParquetFormatTest {
     }
 
     private static FoundTable find(Path file) {
-        return new ParquetFormat().find(options(Map.of()), List.of(new FileSample(file, new byte[0], false, "")));
+        return new ParquetFormat().find(options(Map.of()), List.of(new FileSample(file, new byte[0], false)));
     }
 
     private static Batch read(Path file, RowType type) throws Exception {

@@ -102,7 +102,9 @@ final class MessageReaders {
             throw new ColumnFit.Misfit(String.valueOf(e.getMessage()));
         }
         if (isChecked && (field == null || field.getType() == FieldDescriptor.Type.GROUP)) {
-            throw new NotNativeException("field '" + name + "' of message " + message.getFullName());
+            throw new NotNativeException(
+                    "field '" + name + "' of message " + message.getFullName(),
+                    "Each column must name a field of the message that is not a group.");
         }
         return field;
     }

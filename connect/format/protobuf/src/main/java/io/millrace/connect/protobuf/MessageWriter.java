@@ -54,7 +54,8 @@ final class MessageWriter {
             FieldDescriptor field = message.findFieldByName(type.getFieldNames().get(i));
             if (field == null || field.getType() == FieldDescriptor.Type.GROUP) {
                 throw new NotNativeException(
-                        "field '" + type.getFieldNames().get(i) + "' of message " + message.getFullName());
+                        "field '" + type.getFieldNames().get(i) + "' of message " + message.getFullName(),
+                        "Each column must name a field of the message that is not a group.");
             }
             fields.add(new Field(field.getNumber(), i, writer(field, type.getTypeAt(i))));
         }

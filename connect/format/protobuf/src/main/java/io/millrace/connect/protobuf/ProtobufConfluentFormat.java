@@ -1,25 +1,23 @@
 package io.millrace.connect.protobuf;
 
 import io.millrace.connect.TableOptions;
+import io.millrace.connect.format.BinaryEventFormat;
 import io.millrace.connect.format.ByteSink;
 import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
-import io.millrace.connect.format.FileFormat;
-import io.millrace.connect.format.Format;
 import io.millrace.connect.registry.RegistryOptions;
 import io.millrace.connect.registry.SchemaHeader;
 import io.millrace.connect.registry.SchemaRegistry;
 import io.millrace.data.Batch;
-import io.millrace.data.NotNativeException;
 import io.millrace.data.Values;
 import java.util.function.Supplier;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
 /** {@code 'format' = 'protobuf-confluent'}: messages that begin with the id of their schema, which is in a registry. */
-public final class ProtobufConfluentFormat implements Format {
+public final class ProtobufConfluentFormat implements BinaryEventFormat {
     @Override
     public String identifier() {
         return "protobuf-confluent";
@@ -64,16 +62,5 @@ public final class ProtobufConfluentFormat implements Format {
             known.write(
                     field -> Values.get(batch.column(request.columns().get(field)), type.getTypeAt(field), row), into);
         }
-    }
-
-    /** Nothing in a file would tell one event from the next. */
-    @Override
-    public FileFormat files(TableOptions options, DecoderRequest request) {
-        throw new NotNativeException("files in format 'protobuf-confluent'");
-    }
-
-    @Override
-    public byte[] fileHeader(TableOptions options, EncoderRequest request) {
-        throw new NotNativeException("files in format 'protobuf-confluent'");
     }
 }

@@ -1,18 +1,16 @@
 package io.millrace.connect.protobuf;
 
 import io.millrace.connect.TableOptions;
+import io.millrace.connect.format.BinaryEventFormat;
 import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
-import io.millrace.connect.format.FileFormat;
-import io.millrace.connect.format.Format;
-import io.millrace.data.NotNativeException;
 import io.millrace.data.Values;
 import java.util.function.Supplier;
 
 /** {@code 'format' = 'protobuf'}: messages of a class that protoc has made. */
-public final class ProtobufFormat implements Format {
+public final class ProtobufFormat implements BinaryEventFormat {
     @Override
     public String identifier() {
         return "protobuf";
@@ -38,15 +36,5 @@ public final class ProtobufFormat implements Format {
                             row),
                     into);
         };
-    }
-
-    @Override
-    public FileFormat files(TableOptions options, DecoderRequest request) {
-        throw new NotNativeException("files in format 'protobuf'");
-    }
-
-    @Override
-    public byte[] fileHeader(TableOptions options, EncoderRequest request) {
-        throw new NotNativeException("files in format 'protobuf'");
     }
 }

@@ -52,10 +52,12 @@ final class CsvField {
         this.root = type.getTypeRoot();
         switch (root) {
             case ARRAY, ROW, MAP, MULTISET, RAW, STRUCTURED_TYPE, DISTINCT_TYPE, VARIANT ->
-                throw new NotNativeException("type " + type + " in format 'csv'");
+                throw new NotNativeException(
+                        "type " + type + " in format 'csv'",
+                        "Use the format 'json', or declare the column as text and convert it in SQL.");
             case TIME_WITHOUT_TIME_ZONE -> {
                 if (((TimeType) type).getPrecision() > 3) {
-                    throw new NotNativeException("type " + type + " in format 'csv'");
+                    throw new NotNativeException("type " + type + " in format 'csv'", "Declare it as TIME(3).");
                 }
             }
             default -> {}

@@ -114,7 +114,9 @@ record CsvOptions(
                     option.key() + " of format 'csv' is '" + value + "'", "It has to be a single character.");
         }
         if (value.charAt(0) >= 0x80) {
-            throw options.notNative(option.key());
+            throw options.notNative(
+                    option.key(),
+                    "It must be an ASCII character. For another one, read the lines with the format 'raw', and split them in SQL.");
         }
         return (byte) value.charAt(0);
     }

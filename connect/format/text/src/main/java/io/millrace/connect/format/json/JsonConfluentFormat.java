@@ -1,22 +1,20 @@
 package io.millrace.connect.format.json;
 
 import io.millrace.connect.TableOptions;
+import io.millrace.connect.format.BinaryEventFormat;
 import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
-import io.millrace.connect.format.FileFormat;
-import io.millrace.connect.format.Format;
 import io.millrace.connect.registry.RegistryOptions;
 import io.millrace.connect.registry.WrittenSchema;
-import io.millrace.data.NotNativeException;
 import java.util.function.Supplier;
 
 /**
  * {@code 'format' = 'json-confluent'}: JSON that begins with the id of its schema, which is in a registry. To read it nobody needs the
  * schema; {@code json} reads it, too.
  */
-public final class JsonConfluentFormat implements Format {
+public final class JsonConfluentFormat implements BinaryEventFormat {
     @Override
     public String identifier() {
         return "json-confluent";
@@ -44,16 +42,5 @@ public final class JsonConfluentFormat implements Format {
                 encoder.encode(batch, row, into);
             };
         };
-    }
-
-    /** Nobody looks for the id of a schema in a file. */
-    @Override
-    public FileFormat files(TableOptions options, DecoderRequest request) {
-        throw new NotNativeException("files in format 'json-confluent'");
-    }
-
-    @Override
-    public byte[] fileHeader(TableOptions options, EncoderRequest request) {
-        throw new NotNativeException("files in format 'json-confluent'");
     }
 }

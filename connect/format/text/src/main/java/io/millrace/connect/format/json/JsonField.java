@@ -140,7 +140,9 @@ abstract class JsonField {
             case ROW -> RowField.of((RowType) type, null, options);
             case VARIANT -> new VariantField(options);
             case NULL -> new NullField(options);
-            default -> throw new NotNativeException("type " + type + " in format 'json'");
+            default ->
+                throw new NotNativeException(
+                        "type " + type + " in format 'json'", "Declare the column as text, and cast it in SQL.");
         };
     }
 

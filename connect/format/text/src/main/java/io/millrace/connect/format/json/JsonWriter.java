@@ -61,7 +61,9 @@ abstract class JsonWriter {
             case ROW -> new RowWriter((RowType) type, options);
             case VARIANT -> new VariantWriter();
             case NULL -> new TextWriter(); // never asked, since every value is null
-            default -> throw new NotNativeException("type " + type + " in format 'json'");
+            default ->
+                throw new NotNativeException(
+                        "type " + type + " in format 'json'", "Declare the column as text, and cast it in SQL.");
         };
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.connect.format.raw;
 
 import io.millrace.connect.TableOptions;
+import io.millrace.connect.format.CharacterSets;
 import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
@@ -10,26 +11,23 @@ import io.millrace.connect.format.FileSample;
 import io.millrace.connect.format.Format;
 import io.millrace.connect.format.FoundTable;
 import io.millrace.connect.format.Utf8;
+import io.millrace.connect.host.HostedFormats;
 import io.millrace.data.Batch;
 import io.millrace.data.BytesColumn;
 import io.millrace.data.BytesColumnBuilder;
 import io.millrace.data.NotNativeException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
-import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.VarCharType;
 
-/** {@code 'format' = 'raw'}, for text in UTF-8 and for bytes; numbers and other character sets run on Flink. */
+/** {@code 'format' = 'raw'}, a single column. Flink's classes convert numbers, and events in other character sets than UTF-8. */
 public final class RawFormat implements Format {
-    private static final ConfigOption<String> CHARSET =
-            ConfigOptions.key("charset").stringType().defaultValue("UTF-8");
     private static final ConfigOption<String> ENDIANNESS =
             ConfigOptions.key("endianness").stringType().defaultValue("big-endian");
 
@@ -40,7 +38,14 @@ public final class RawFormat implements Format {
 
     @Override
     public Supplier<Decoder> decoders(TableOptions options, DecoderRequest request) {
-        boolean text = check(options, request.type());
+        return isPlain(options, request.type())
+                ? decoders(request, false)
+                : ofFlink().decoders(options, request);
+    }
+
+    /** @param isStrict whether text with invalid bytes is refused */
+    private static Supplier<Decoder> decoders(DecoderRequest request, boolean isStrict) {
+        boolean text = isText(request.type());
         int column = request.columns().get(0);
         boolean needed = request.needed().get(0);
         return () -> (bytes, from, to, into, rowEnd) -> {
@@ -49,6 +54,9 @@ public final class RawFormat implements Format {
                 if (!needed) {
                     builder.appendNull();
                 } else if (text && Utf8.firstInvalid(bytes, from, to) < to) {
+                    if (isStrict) {
+                        Utf8.check(bytes, from, to);
+                    }
                     builder.appendInternal(new String(bytes, from, to - from, StandardCharsets.UTF_8)
                             .getBytes(StandardCharsets.UTF_8)); // with the replacement character, as in Flink
                 } else {
@@ -68,12 +76,22 @@ public final class RawFormat implements Format {
 
     @Override
     public FileFormat files(TableOptions options, DecoderRequest request) {
-        return FileFormat.lines(check(options, request.type()), decoders(options, request));
+        checkForFiles(options, request.type());
+        return FileFormat.lines(isText(request.type()) ? CharacterSets.of(options) : null, decoders(request, true));
+    }
+
+    @Override
+    public Supplier<Encoder> fileEncoders(TableOptions options, EncoderRequest request) {
+        checkForFiles(options, request.type());
+        CharacterSets.written(options);
+        return encoders(options, request);
     }
 
     @Override
     public Supplier<Encoder> encoders(TableOptions options, EncoderRequest request) {
-        check(options, request.type());
+        if (!isPlain(options, request.type())) {
+            return ofFlink().encoders(options, request);
+        }
         int column = request.columns().get(0);
         return () -> (batch, row, into) -> {
             BytesColumn values = (BytesColumn) batch.column(column);
@@ -81,20 +99,29 @@ public final class RawFormat implements Format {
         };
     }
 
-    /** Returns whether the column is text. */
-    private static boolean check(TableOptions options, RowType type) {
-        options.get(ENDIANNESS); // of numbers, which are not read here
-        if (!options.get(CHARSET).toUpperCase(Locale.ROOT).equals("UTF-8")) {
-            throw options.notNative(CHARSET.key());
-        }
+    /** Whether the bytes of an event are those of its column. */
+    private static boolean isPlain(TableOptions options, RowType type) {
+        options.get(ENDIANNESS);
+        boolean isUtf8 = CharacterSets.of(options).equals(StandardCharsets.UTF_8);
         if (type.getFieldCount() != 1) {
             throw options.wrong("format 'raw' has one column, not " + type.getFieldCount(), "Declare a single one.");
         }
-        LogicalType field = type.getTypeAt(0);
-        boolean text = field.is(LogicalTypeFamily.CHARACTER_STRING);
-        if (!text && !field.is(LogicalTypeFamily.BINARY_STRING)) {
-            throw new NotNativeException("type " + field + " in format 'raw'");
+        return isText(type) ? isUtf8 : type.getTypeAt(0).is(LogicalTypeFamily.BINARY_STRING);
+    }
+
+    private static boolean isText(RowType type) {
+        return type.getTypeAt(0).is(LogicalTypeFamily.CHARACTER_STRING);
+    }
+
+    private static void checkForFiles(TableOptions options, RowType type) {
+        if (!isPlain(options, type) && !isText(type)) {
+            throw new NotNativeException(
+                    "type " + type.getTypeAt(0) + " in files of format 'raw'",
+                    "Declare the column as text, or use the format 'csv'.");
         }
-        return text;
+    }
+
+    private static Format ofFlink() {
+        return new HostedFormats(RawFormat.class.getClassLoader()).find("raw").orElseThrow();
     }
 }

@@ -11,10 +11,10 @@ import io.millrace.connect.format.EncoderRequest;
 import io.millrace.connect.format.Formats;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
-import io.millrace.data.NotNativeException;
 import io.millrace.testkit.RecordedSplits;
 import io.millrace.testkit.RowText;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.IntType;
@@ -41,15 +41,49 @@ class RawFormatTest {
     }
 
     @Test
-    void leavesNumbersToFlink() {
-        RowType numbers = RowType.of(new IntType());
-        assertThatThrownBy(() -> raw(numbers).decoders(DecoderRequest.all(numbers)))
-                .isInstanceOf(NotNativeException.class)
-                .hasMessage("type INT in format 'raw'");
+    void convertsNumbersAndOtherCharacterSets() throws Exception {
+        assertRoundTrip(
+                RowType.of(new IntType()),
+                Map.of("raw.endianness", "little-endian"),
+                new byte[] {1, 1, 0, 0},
+                "+I[I'257']");
+        assertRoundTrip(TEXT, Map.of("raw.charset", "ISO-8859-1"), new byte[] {(byte) 0xE4}, "+I[B'ä']");
+    }
+
+    @Test
+    void aLineOfAFileMustBeValid() {
+        byte[] bytes = {'k', (byte) 0xE4};
+        Decoder lines = raw(TEXT)
+                .files(DecoderRequest.all(TEXT))
+                .begin(bytes, 0, 2, true)
+                .decoder();
+
+        assertThatThrownBy(() -> lines.decode(bytes, 0, 2, new BatchBuilder(TEXT), Decoder.RowEnd.PLAIN))
+                .hasMessage("not UTF-8: byte 0xE4 at byte 1");
+    }
+
+    private static void assertRoundTrip(RowType type, Map<String, String> options, byte[] event, String row)
+            throws Exception {
+        BatchBuilder builder = new BatchBuilder(type);
+        raw(type, options)
+                .decoders(DecoderRequest.all(type))
+                .get()
+                .decode(event, 0, event.length, builder, Decoder.RowEnd.PLAIN);
+        Batch batch = builder.build();
+        assertThat(RowText.of(batch, type)).containsExactly(row);
+        ByteSink sink = new ByteSink();
+        raw(type, options).encoders(EncoderRequest.all(type)).get().encode(batch, 0, sink);
+        assertThat(sink.toByteArray()).isEqualTo(event);
     }
 
     private static Formats.Chosen raw(RowType type) {
-        TableOptions options = new TableOptions(RecordedSplits.table(type, Map.of("format", "raw")));
+        return raw(type, Map.of());
+    }
+
+    private static Formats.Chosen raw(RowType type, Map<String, String> more) {
+        Map<String, String> given = new HashMap<>(more);
+        given.put("format", "raw");
+        TableOptions options = new TableOptions(RecordedSplits.table(type, given));
         return Formats.find(options, FactoryUtil.FORMAT).orElseThrow();
     }
 }
