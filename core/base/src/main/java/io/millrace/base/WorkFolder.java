@@ -2,14 +2,10 @@ package io.millrace.base;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -31,24 +27,20 @@ public final class WorkFolder {
             Pattern.compile("flink-table-planner_[0-9a-f-]{36}\\.jar|libduckdb_java\\d+\\.so|onnxruntime-java\\d+");
     private static final Path PROCESS = Path.of("/proc/self");
 
-    private static @Nullable Claim claim;
-
-    /** @param lock is released if it is garbage-collected */
-    private record Claim(Path folder, FileLock lock) {}
+    private static @Nullable Path claimed;
 
     private WorkFolder() {}
 
     public static synchronized Path get() {
-        if (claim != null) {
-            return claim.folder();
+        if (claimed != null) {
+            return claimed;
         }
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
         try {
             Path folder = Files.createTempDirectory(temporary, PREFIX);
-            FileLock lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
-                    .lock();
+            var unused = FolderLock.tryAcquire(folder.resolve(LOCK)); // nobody else tries before UNPACKED exists
             Files.createDirectory(folder.resolve(UNPACKED));
-            claim = new Claim(folder, lock);
+            claimed = folder;
             Runtime.getRuntime()
                     .addShutdownHook(Threads.nonDaemon("work-folder", () -> FileTrees.deleteQuietly(folder)));
             for (Path entry : list(temporary)) {
@@ -95,19 +87,15 @@ public final class WorkFolder {
     private static void removeIfAbandoned(Path folder, Path own) {
         try {
             if (!Files.exists(folder.resolve(UNPACKED))
-                    || !Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))) {
+                    || !Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))
+                    || FolderLock.isHeld(folder.resolve(LOCK))) {
                 return;
-            }
-            try (FileChannel channel = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.WRITE)) {
-                if (channel.tryLock() == null) {
-                    return;
-                }
             }
             for (Path marker : list(folder.resolve(UNPACKED))) {
                 FileTrees.delete(folder.resolveSibling(marker.getFileName()));
             }
             FileTrees.delete(folder);
-        } catch (IOException | OverlappingFileLockException e) {
+        } catch (IOException e) {
             LOG.debug("{} is not removed.", folder, e);
         }
     }

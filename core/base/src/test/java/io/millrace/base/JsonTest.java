@@ -1,12 +1,10 @@
 package io.millrace.base;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Stored files and the hashes of plans depend on these forms. */
@@ -40,17 +38,5 @@ class JsonTest {
     void thePrettyWriterIndents() throws IOException {
         assertThat(Json.prettyWriter().writeValueAsString(new Point(1, 2)))
                 .isEqualToNormalizingNewlines("{\n  \"y\" : 1,\n  \"x\" : 2\n}");
-    }
-
-    @Test
-    void parseGivesTheTreeOfTheMapper() throws Exception {
-        String nested =
-                "{\"a\": [1, 3000000000, 99999999999999999999, 1.5, true, null, \"é\", [], {}], \"b\": {\"c\": false}}";
-        for (String text : List.of(nested, "7", "")) {
-            assertThat(Json.parse(text.getBytes(UTF_8))).isEqualTo(Json.mapper().readTree(text));
-        }
-        for (String text : List.of("{\"a\": [1", "{\"a\":", "<html>")) {
-            assertThatThrownBy(() -> Json.parse(text.getBytes(UTF_8))).isInstanceOf(IOException.class);
-        }
     }
 }

@@ -4,27 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class NearestNameTest {
-    @ParameterizedTest
-    @CsvSource({
-        "'', '', 0",
-        "'', abc, 3",
-        "abc, '', 3",
-        "topic, topic, 0",
-        "topic, topci, 1",
-        "topic, tpoic, 1",
-        "topic, topics, 1",
-        "topic, tonic, 1",
-        "ca, abc, 3",
-        "kitten, sitting, 3",
-        "orders, revenue, 6"
-    })
-    void countsEdits(String left, String right, int edits) {
-        assertThat(NearestName.distance(left, right)).isEqualTo(edits);
-        assertThat(NearestName.distance(right, left)).isEqualTo(edits);
+    @Test
+    void aSwapOfNeighborsIsOneEdit() {
+        assertThat(NearestName.of("di", List.of("id"))).contains("id");
+        assertThat(NearestName.of("xy", List.of("id"))).isEmpty();
     }
 
     @Test

@@ -85,6 +85,21 @@ class SharedMechanismsTest {
     }
 
     @Test
+    void foldersAreLockedByFolderLock() {
+        assertThat(callers("java.nio.channels.FileChannel", "tryLock", "lock"))
+                .containsOnly(
+                        "FolderLock",
+                        "FolderClaim", // a standby waits for the lock
+                        "FollowedFolder", // takes a shared lock
+                        "CommitRecords"); // locks its log, which it writes without an interruptible channel
+    }
+
+    @Test
+    void digestsComeFromCommonsCodec() {
+        assertThat(callers("java.security.MessageDigest", "getInstance")).containsOnly("BinaryKernels", "Storage");
+    }
+
+    @Test
     void kafkaClientsComeFromKafkaClients() {
         assertThat(callers(call -> call.getTargetOwner().getPackageName().startsWith("org.apache.kafka.clients.")
                         && switch (call.getTargetOwner().getSimpleName()) {

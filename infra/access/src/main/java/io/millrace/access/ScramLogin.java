@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +69,7 @@ public final class ScramLogin {
         }
         try {
             certificateDigest =
-                    MessageDigest.getInstance("SHA-" + signature.group(1)).digest(certificate.getEncoded());
+                    DigestUtils.getDigest("SHA-" + signature.group(1)).digest(certificate.getEncoded());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("The certificate has just been sent", e);
         }

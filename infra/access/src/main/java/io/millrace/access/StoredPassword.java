@@ -8,6 +8,7 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,11 +49,7 @@ public record StoredPassword(
     }
 
     static byte[] hash(int bits, byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-" + bits).digest(bytes);
-        } catch (GeneralSecurityException e) {
-            throw missing(bits, e);
-        }
+        return DigestUtils.getDigest("SHA-" + bits).digest(bytes);
     }
 
     static byte[] keyed(int bits, byte[] key, String text) {

@@ -3,20 +3,14 @@ package io.millrace.backbone;
 import static io.millrace.backbone.BrokerException.Reason.DIRECTORY_LOCKED;
 import static io.millrace.backbone.BrokerException.Reason.DIRECTORY_UNWRITABLE;
 import static io.millrace.backbone.BrokerException.Reason.DISK_FULL;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.millrace.base.DiskSpace;
 import io.millrace.base.FileTrees;
+import io.millrace.base.FolderLock;
 import io.millrace.base.PrivateFolder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,19 +32,18 @@ final class DataDirectory implements AutoCloseable {
     static final String KAFKA_FOLDER = "kafka";
     private static final String BALLAST_FILE = "ballast";
     private static final int BALLAST_BYTES = 8 << 20;
-    private static final int MAX_PID_BYTES = 32;
 
     /** Below this many free bytes a failure to write is taken to mean a full disk. */
     private static final long NO_SPACE_BYTES = 1 << 20;
 
     private final Path path;
     private final boolean temporary;
-    private final FileChannel lockChannel;
+    private final FolderLock lock;
 
-    private DataDirectory(Path path, boolean temporary, FileChannel lockChannel) {
+    private DataDirectory(Path path, boolean temporary, FolderLock lock) {
         this.path = path;
         this.temporary = temporary;
-        this.lockChannel = lockChannel;
+        this.lock = lock;
     }
 
     /**
@@ -94,43 +87,33 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static FileChannel lock(Path path) throws IOException {
-        FileChannel channel = FileChannel.open(path.resolve(LOCK_FILE), CREATE, READ, WRITE);
+    private static FolderLock lock(Path path) throws IOException {
+        Path file = path.resolve(LOCK_FILE);
+        FolderLock lock = FolderLock.tryAcquire(file);
+        if (lock == null) {
+            throw new BrokerException(
+                    DIRECTORY_LOCKED,
+                    "The data directory " + path + " is in use by " + owner(file)
+                            + ". Stop it, or start this broker with another data directory.");
+        }
         try {
-            FileLock lock = tryLock(channel);
-            if (lock == null) {
-                throw new BrokerException(
-                        DIRECTORY_LOCKED,
-                        "The data directory " + path + " is in use by " + owner(channel)
-                                + ". Stop it, or start this broker with another data directory.");
-            }
-            channel.truncate(0);
-            channel.write(
-                    ByteBuffer.wrap(Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII)));
-            return channel;
+            lock.channel()
+                    .truncate(0)
+                    .write(StandardCharsets.US_ASCII.encode(
+                            Long.toString(ProcessHandle.current().pid())));
+            return lock;
         } catch (IOException | RuntimeException e) {
-            channel.close();
+            lock.close();
             throw e;
         }
     }
 
-    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock();
-        } catch (OverlappingFileLockException e) {
-            return null; // held by this very process
+    private static String owner(Path file) throws IOException {
+        if (FolderLock.isHeldHere(file)) {
+            return "another broker of this process";
         }
-    }
-
-    private static String owner(FileChannel channel) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(MAX_PID_BYTES);
-        channel.read(bytes, 0);
-        String pid = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
-        if (pid.isEmpty()) {
-            return "another process";
-        }
-        boolean ours = pid.equals(Long.toString(ProcessHandle.current().pid()));
-        return ours ? "another broker of this process" : "the process " + pid;
+        String pid = Files.readString(file, StandardCharsets.ISO_8859_1);
+        return pid.isEmpty() ? "another process" : "the process " + pid;
     }
 
     private static BrokerException unwritable(@Nullable Path path, IOException cause) {
@@ -202,7 +185,7 @@ final class DataDirectory implements AutoCloseable {
     @Override
     public void close() {
         try {
-            lockChannel.close();
+            lock.close();
             if (temporary) {
                 FileTrees.delete(path);
             }

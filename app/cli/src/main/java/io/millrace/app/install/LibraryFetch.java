@@ -1,6 +1,7 @@
 package io.millrace.app.install;
 
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FolderLock;
 import io.millrace.connect.OptionalLibrary;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -18,17 +19,15 @@ import java.net.URLDecoder;
 import java.net.UnknownHostException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,13 +95,13 @@ final class LibraryFetch {
             return false;
         }
         Path part = folder.resolve(library.fileName() + ".part");
-        try (FileChannel channel = open(part);
-                FileLock lock = channel.tryLock()) {
+        try (FolderLock lock = lock(part)) {
             if (lock == null) {
                 throw new MillraceException(
                         ErrorCode.IN_USE, "Another millrace install is fetching " + library.fileName(), null, null);
             }
             try {
+                FileChannel channel = lock.channel();
                 channel.truncate(0);
                 copy(library, Channels.newOutputStream(channel));
                 channel.force(true);
@@ -114,10 +113,10 @@ final class LibraryFetch {
         return true;
     }
 
-    private FileChannel open(Path part) throws IOException {
+    private @Nullable FolderLock lock(Path part) throws IOException {
         try {
             Files.createDirectories(folder);
-            return FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            return FolderLock.tryAcquire(part);
         } catch (FileSystemException e) {
             String reason = e instanceof AccessDeniedException ? "" : ": " + e.getReason();
             throw new MillraceException(
@@ -129,7 +128,7 @@ final class LibraryFetch {
     }
 
     private void copy(OptionalLibrary library, OutputStream out) throws IOException {
-        MessageDigest digest = sha256();
+        MessageDigest digest = DigestUtils.getSha256Digest();
         URLConnection connection = repository.resolve(library.path()).toURL().openConnection();
         connection.setConnectTimeout(CONNECT_MILLIS);
         connection.setReadTimeout(READ_MILLIS);
@@ -167,18 +166,8 @@ final class LibraryFetch {
     }
 
     private static String digest(Path file) throws IOException {
-        MessageDigest digest = sha256();
-        try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
-            in.transferTo(OutputStream.nullOutputStream());
-        }
-        return HexFormat.of().formatHex(digest.digest());
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every Java has it
+        try (InputStream in = Files.newInputStream(file)) {
+            return DigestUtils.sha256Hex(in);
         }
     }
 }

@@ -31,6 +31,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
@@ -142,7 +143,7 @@ final class ChangeRecords {
 
     /** Identifies a row of a table without a key. */
     static byte[] digest(String source, byte[] row) {
-        MessageDigest digest = KeyRanges.sha256();
+        MessageDigest digest = DigestUtils.getSha256Digest();
         digest.update(source.getBytes(StandardCharsets.UTF_8));
         return Base64.getUrlEncoder().encode(Arrays.copyOf(digest.digest(row), DIGEST_BYTES));
     }

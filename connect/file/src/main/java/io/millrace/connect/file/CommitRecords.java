@@ -1,6 +1,7 @@
 package io.millrace.connect.file;
 
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FolderLock;
 import io.millrace.base.Threads;
 import io.millrace.dataflow.Lineage;
 import java.io.IOException;
@@ -97,11 +98,10 @@ final class CommitRecords implements AutoCloseable {
     }
 
     private static boolean isLocked(Path file) {
-        try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw");
-                FileLock lock = opened.getChannel().tryLock()) {
-            return lock == null;
-        } catch (IOException | OverlappingFileLockException e) {
-            return true; // or it cannot be told
+        try {
+            return FolderLock.isHeld(file);
+        } catch (IOException e) {
+            return true; // it cannot be told
         }
     }
 

@@ -4,15 +4,14 @@ import io.millrace.base.TlsContexts;
 import io.millrace.connect.TableOptions;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.HexFormat;
 import java.util.Locale;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.jspecify.annotations.Nullable;
@@ -70,15 +69,13 @@ record ServerTrust(boolean isAny, @Nullable String fingerprint) {
                 return;
             }
             try {
-                MessageDigest digest = MessageDigest.getInstance("SHA-256");
+
                 for (int i = 0; i < chain.length; i++) {
                     chain[i].checkValidity();
                     if (i > 0) {
                         chain[i - 1].verify(chain[i].getPublicKey());
                     }
-                    if (HexFormat.of()
-                            .formatHex(digest.digest(chain[i].getEncoded()))
-                            .equals(fingerprint)) {
+                    if (DigestUtils.sha256Hex(chain[i].getEncoded()).equals(fingerprint)) {
                         return;
                     }
                 }

@@ -26,14 +26,10 @@ import io.millrace.plan.spec.Distribution;
 import io.millrace.plan.spec.TableColumn;
 import io.millrace.plan.spec.WindowSpec;
 import io.millrace.plan.spec.WindowingStrategy;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +37,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
@@ -443,11 +440,6 @@ final class PlanHashes {
     }
 
     private String hash(@Nullable Object... parts) {
-        try {
-            byte[] text = byPosition.of(Arrays.asList(parts)).getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JVM has SHA-256", e);
-        }
+        return DigestUtils.sha256Hex(byPosition.of(Arrays.asList(parts)));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.FolderLock;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Lineage;
@@ -8,14 +9,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -115,10 +112,8 @@ public final class StateFolder implements AutoCloseable {
     public static StateFolder open(Path folder, String pipeline) {
         try {
             StateFiles files = FilesOnDisk.in(folder);
-            FileChannel lockFile =
-                    FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            FolderLock lockFile = lock(folder);
             try {
-                lock(folder, lockFile);
                 return new StateFolder(folder, files, lockFile, pipeline, SETTLED_MILLIS, MIN_BYTES_TO_COMPARE);
             } catch (IOException | RuntimeException e) {
                 lockFile.close();
@@ -187,13 +182,8 @@ public final class StateFolder implements AutoCloseable {
         return new StateFolder(Path.of(pipeline), files, () -> {}, pipeline, settledMillis, minBytesToCompare);
     }
 
-    private static void lock(Path folder, FileChannel lockFile) throws IOException {
-        FileLock lock;
-        try {
-            lock = lockFile.tryLock();
-        } catch (OverlappingFileLockException e) {
-            lock = null;
-        }
+    private static FolderLock lock(Path folder) throws IOException {
+        FolderLock lock = FolderLock.tryAcquire(folder.resolve(LOCK));
         if (lock == null) {
             throw new MillraceException(
                             ErrorCode.IN_USE,
@@ -202,6 +192,7 @@ public final class StateFolder implements AutoCloseable {
                             null)
                     .with("path", folder);
         }
+        return lock;
     }
 
     private static void writeId(StateFiles files, String id) throws IOException {
@@ -284,10 +275,8 @@ public final class StateFolder implements AutoCloseable {
         if (!(files instanceof FilesOnDisk)) {
             return false;
         }
-        try (FileChannel mark = FileChannel.open(path(LINEAGE), StandardOpenOption.WRITE)) {
-            return mark.tryLock() == null;
-        } catch (OverlappingFileLockException e) {
-            return true;
+        try {
+            return FolderLock.isHeld(path(LINEAGE));
         } catch (IOException e) {
             return false;
         }

@@ -7,9 +7,6 @@ import io.millrace.expression.user.FunctionRuntime;
 import io.millrace.operators.SortOrder;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.TableArgument;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  * StreamExecProcessTableFunction and ProcessTableRunnerGenerator.
  */
 final class PlannedFunction {
-    /** A function that reaches into Flink's own operator has to run in it. */
-    private static final String OPERATOR_INTERNALS = "org/apache/flink/table/runtime/operators/process/";
-
     /** Beyond any clock: times to live are added to the clock. */
     private static final Duration FOR_EVER = Duration.ofMillis(Long.MAX_VALUE / 4);
 
@@ -85,7 +79,7 @@ final class PlannedFunction {
             call = new FunctionCallContext(
                     runtime.typeFactory(), definition, name, system.arguments(), byPosition, plannedType, outputMode);
             ProcessTableFunction<?> function = newFunction();
-            refuseInternals(function.getClass());
+
             TypeInference inference = function.getTypeInference(runtime.typeFactory());
             CallContext cast = TypeInferenceUtil.castArguments(inference, call, null, true);
             argumentTypes = cast.getArgumentDataTypes();
@@ -183,22 +177,6 @@ final class PlannedFunction {
     private static boolean hasMethod(Class<?> function, String name) {
         return Arrays.stream(function.getMethods())
                 .anyMatch(method -> method.getName().equals(name));
-    }
-
-    private static void refuseInternals(Class<?> function) {
-        for (Class<?> type = function; type != ProcessTableFunction.class; type = type.getSuperclass()) {
-            String resource = type.getName().substring(type.getName().lastIndexOf('.') + 1) + ".class";
-            try (InputStream in = type.getResourceAsStream(resource)) {
-                boolean usesInternals = in != null
-                        && new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).contains(OPERATOR_INTERNALS);
-                if (usesInternals) {
-                    throw new NotNativeException(
-                            "class " + type.getName() + " uses internals of Flink's operator for such functions");
-                }
-            } catch (IOException e) {
-                throw new NotNativeException("class " + type.getName() + " cannot be read: " + e.getMessage());
-            }
-        }
     }
 
     /** A new instance of the function, for this call; not yet open. */

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,17 +25,12 @@ public record SourceFiles(
     public static final String FOLDER = "functions";
 
     public static SourceFiles of(Path project, Map<String, byte[]> files, @Nullable String problem) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            new TreeMap<>(files).forEach((name, content) -> {
-                digest.update((name + '\0' + content.length + '\0').getBytes(UTF_8));
-                digest.update(content);
-            });
-            return new SourceFiles(
-                    project, Map.copyOf(files), HexFormat.of().formatHex(digest.digest(), 0, 16), problem);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java has SHA-256", e);
-        }
+        MessageDigest digest = DigestUtils.getSha256Digest();
+        new TreeMap<>(files).forEach((name, content) -> {
+            digest.update((name + '\0' + content.length + '\0').getBytes(UTF_8));
+            digest.update(content);
+        });
+        return new SourceFiles(project, Map.copyOf(files), HexFormat.of().formatHex(digest.digest(), 0, 16), problem);
     }
 
     /** One of the files as text, under the name that messages show. */

@@ -1,8 +1,5 @@
 package io.millrace.bench.stack;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -10,12 +7,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import org.apache.commons.codec.digest.DigestUtils;
 
 /** Short reads of the views of a {@link ShopDatabase}, as prepared statements, with the same indexes on both servers. */
 final class ShopReads {
@@ -112,11 +109,6 @@ final class ShopReads {
 
     /** As the shop's script computes it. */
     private static String id(String name) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("MD5").digest(name.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JDK has MD5", e);
-        }
+        return DigestUtils.md5Hex(name);
     }
 }

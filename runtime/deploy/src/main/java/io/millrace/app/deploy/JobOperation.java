@@ -2,20 +2,17 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.backup.UnconfirmedRestore;
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FolderLock;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
 import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,13 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class JobOperation implements AutoCloseable {
     private static final int VERSION = 1;
 
-    /** Closing any channel of a file releases the process's lock on it, so only its holder opens one. */
-    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
-
     private final Path marks;
 
     /** Null in a read-only folder, for which only manifests can be written. */
-    private final @Nullable FileChannel lock;
+    private final @Nullable FolderLock lock;
 
     private final Deployments folder;
     private final Map<String, String> runs = new TreeMap<>();
@@ -56,7 +50,7 @@ public final class JobOperation implements AutoCloseable {
         STOP
     }
 
-    private JobOperation(Deployments folder, Path marks, @Nullable FileChannel lock, Consumer<String> notices) {
+    private JobOperation(Deployments folder, Path marks, @Nullable FolderLock lock, Consumer<String> notices) {
         this.marks = marks;
         this.lock = lock;
         this.folder = folder;
@@ -89,7 +83,7 @@ public final class JobOperation implements AutoCloseable {
                 return new JobOperation(folder, given, null, notices);
             }
             Path marks = Files.createDirectories(given).toRealPath();
-            FileChannel lock = tryLock(marks);
+            FolderLock lock = FolderLock.tryAcquire(marks.resolve("deploy.lock"));
             if (lock == null) {
                 return null;
             }
@@ -98,29 +92,11 @@ public final class JobOperation implements AutoCloseable {
                 operation.open();
                 return operation;
             } catch (IOException | RuntimeException e) {
-                release(marks, lock);
+                release(lock);
                 throw e;
             }
         } catch (IOException e) {
             throw failure(FolderClaim.marks(project), e);
-        }
-    }
-
-    private static @Nullable FileChannel tryLock(Path marks) throws IOException {
-        if (!HELD.add(marks)) {
-            return null;
-        }
-        FileChannel channel = null;
-        boolean isLocked = false;
-        try {
-            channel =
-                    FileChannel.open(marks.resolve("deploy.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            isLocked = channel.tryLock() != null;
-            return isLocked ? channel : null;
-        } finally {
-            if (!isLocked) {
-                release(marks, channel);
-            }
         }
     }
 
@@ -265,19 +241,15 @@ public final class JobOperation implements AutoCloseable {
         try {
             finish();
         } finally {
-            release(marks, lock);
+            release(lock);
         }
     }
 
-    private static void release(Path marks, @Nullable FileChannel channel) {
+    private static void release(FolderLock lock) {
         try {
-            if (channel != null) {
-                channel.close();
-            }
+            lock.close();
         } catch (IOException e) {
             // The lock ends with the process.
-        } finally {
-            HELD.remove(marks);
         }
     }
 

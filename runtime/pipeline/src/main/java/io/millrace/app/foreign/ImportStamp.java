@@ -3,12 +3,11 @@ package io.millrace.app.foreign;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,12 +87,7 @@ record ImportStamp(
 
     /** Git may have changed the line ends. */
     static String digest(String text) {
-        try {
-            byte[] all = MessageDigest.getInstance("SHA-256")
-                    .digest(text.replace("\r\n", "\n").strip().getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(all, 0, DIGEST_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JVM has SHA-256", e);
-        }
+        return HexFormat.of()
+                .formatHex(DigestUtils.sha256(text.replace("\r\n", "\n").strip()), 0, DIGEST_BYTES);
     }
 }

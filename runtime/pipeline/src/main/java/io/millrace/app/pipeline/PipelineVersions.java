@@ -2,16 +2,13 @@ package io.millrace.app.pipeline;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.commons.codec.digest.DigestUtils;
 
 /**
  * Which versions of a pipeline there are, by the ids of their plans; empty where there is none.
@@ -39,12 +36,7 @@ record PipelineVersions(String current, String next, String before, String undon
 
     /** A digest of a text in the form of an id. */
     static String idOf(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest).substring(0, ID_LENGTH);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return DigestUtils.sha256Hex(text).substring(0, ID_LENGTH);
     }
 
     static boolean isId(String text) {

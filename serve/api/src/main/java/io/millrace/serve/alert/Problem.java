@@ -2,11 +2,10 @@ package io.millrace.serve.alert;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.serve.log.ExactJson;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.commons.codec.digest.DigestUtils;
 
 /**
  * What is wrong, as the newest row says it.
@@ -39,10 +38,6 @@ public record Problem(
 
     /** Fingerprints are stored: with another function, all open alerts would be sent anew. */
     static String hash(Object parts) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(ExactJson.bytes(parts)), 0, 10);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(DigestUtils.sha256(ExactJson.bytes(parts)), 0, 10);
     }
 }

@@ -4,21 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.base.AtomicFile;
 import io.millrace.base.FileTrees;
+import io.millrace.base.FolderLock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,13 +32,10 @@ final class CheckpointDirectory implements AutoCloseable {
     private static final Duration ABANDONED = Duration.ofDays(7);
     private static final int MAX_NAME_LENGTH = 100;
 
-    /** Closing any channel of a file releases this process's lock on it, so a claimed file is never opened again. */
-    private static final Set<Path> CLAIMED = ConcurrentHashMap.newKeySet();
-
     private final Path path;
-    private final FileChannel lock;
+    private final FolderLock lock;
 
-    private CheckpointDirectory(Path path, FileChannel lock) {
+    private CheckpointDirectory(Path path, FolderLock lock) {
         this.path = path;
         this.lock = lock;
     }
@@ -77,23 +71,8 @@ final class CheckpointDirectory implements AutoCloseable {
     }
 
     private static @Nullable CheckpointDirectory tryClaim(Path path) throws IOException {
-        if (!CLAIMED.add(path)) {
-            return null;
-        }
-        FileChannel channel = null;
-        CheckpointDirectory claimed = null;
-        try {
-            channel = FileChannel.open(lockOf(path), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            claimed = channel.tryLock() == null ? null : new CheckpointDirectory(path, channel);
-            return claimed;
-        } finally {
-            if (claimed == null) {
-                if (channel != null) {
-                    channel.close();
-                }
-                CLAIMED.remove(path);
-            }
-        }
+        FolderLock lock = FolderLock.tryAcquire(lockOf(path));
+        return lock == null ? null : new CheckpointDirectory(path, lock);
     }
 
     private static Path lockOf(Path path) {
@@ -117,15 +96,11 @@ final class CheckpointDirectory implements AutoCloseable {
     /** Makes it the first choice of the next process. */
     void markUsed() throws IOException {
         // Setting the time would open the file, and closing it would release the lock.
-        lock.write(ByteBuffer.wrap(new byte[] {'\n'}), 0);
+        lock.channel().write(ByteBuffer.wrap(new byte[] {'\n'}), 0);
     }
 
     @Override
     public void close() throws IOException {
-        try {
-            lock.close();
-        } finally {
-            CLAIMED.remove(path);
-        }
+        lock.close();
     }
 }

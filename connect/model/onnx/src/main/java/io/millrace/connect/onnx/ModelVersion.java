@@ -15,13 +15,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.commons.codec.digest.DigestUtils;
 
 /** One file's content in ONNX Runtime, bound to the declared columns. Thread-safe; a call computes on the thread that makes it. */
 final class ModelVersion implements AutoCloseable {
@@ -97,11 +96,7 @@ final class ModelVersion implements AutoCloseable {
     }
 
     private static String id(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, ID_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every Java has it
-        }
+        return HexFormat.of().formatHex(DigestUtils.sha256(bytes), 0, ID_BYTES);
     }
 
     /** What the SHA-256 of the file begins with. */

@@ -1,0 +1,68 @@
+package io.millrace.base;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FolderLockTest {
+    @TempDir
+    private Path folder;
+
+    static final class OtherProcess {
+        private OtherProcess() {}
+
+        public static void main(String[] arguments) throws IOException {
+            System.out.print(FolderLock.tryAcquire(Path.of(arguments[0])) == null ? "refused" : "taken");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aSecondAttemptOfTheHolderDoesNotOpenItToOthers() throws Exception {
+        Path file = folder.resolve("lock");
+        try (FolderLock lock = FolderLock.tryAcquire(file)) {
+            assertThat(lock).isNotNull();
+            assertThat(FolderLock.tryAcquire(folder.resolve("./lock"))).isNull();
+            assertThat(FolderLock.isHeld(file)).isTrue();
+
+            assertThat(attemptOfAnotherProcess(file)).isEqualTo("refused");
+        }
+        assertThat(attemptOfAnotherProcess(file)).isEqualTo("taken");
+        assertThat(FolderLock.isHeld(file)).isFalse();
+    }
+
+    @Test
+    void theLockFollowsItsFile() throws IOException {
+        Path file = folder.resolve("lock");
+        try (FolderLock moved = FolderLock.tryAcquire(file)) {
+            assertThat(moved).isNotNull();
+            assertThat(FolderLock.isHeld(Files.move(file, folder.resolve("moved"))))
+                    .isTrue();
+            try (FolderLock fresh = FolderLock.tryAcquire(file)) {
+                assertThat(fresh).isNotNull();
+            }
+        }
+    }
+
+    private static String attemptOfAnotherProcess(Path file) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        OtherProcess.class.getName(),
+                        file.toString())
+                .redirectErrorStream(true)
+                .start();
+        process.getOutputStream().close();
+        try (var out = process.inputReader()) {
+            String said = out.readAllAsString();
+            assertThat(process.waitFor()).as(said).isZero();
+            return said;
+        }
+    }
+}
