@@ -44,6 +44,11 @@ public final class RequiredProgram {
         return find(names, "./mvnw dependency:unpack -DoutputDirectory=FOLDER -Dartifact=" + artifact);
     }
 
+    /** The launcher of an earlier release of Millrace. */
+    public static Path findRelease(String commit) {
+        return find(new String[] {"millrace-" + commit}, ".ci/install-programs full");
+    }
+
     /** A Python that has a module, which Debian has as {@code python3-MODULE}. */
     public static Path findPython(String module) {
         return find(
