@@ -10,7 +10,9 @@ import org.apache.flink.table.catalog.ResolvedCatalogModel;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.factories.ModelProviderFactory;
+import org.apache.flink.table.functions.PredictFunction;
 import org.apache.flink.table.ml.ModelProvider;
+import org.apache.flink.table.ml.PredictRuntimeProvider;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 
@@ -53,10 +55,16 @@ public final class OnnxProviderFactory implements ModelProviderFactory {
         return (RowType) schema.toPhysicalRowDataType().getLogicalType();
     }
 
-    private record OnnxProvider(DeclaredModel declared) implements ModelProvider, ColumnModel.Provider {
+    /** By its first interface, the planner knows that it predicts synchronously. */
+    private record OnnxProvider(DeclaredModel declared) implements PredictRuntimeProvider, ColumnModel.Provider {
         @Override
         public ColumnModel open(List<LogicalType> features) {
             return declared.given(features).open();
+        }
+
+        @Override
+        public PredictFunction createPredictFunction(ModelProvider.Context context) {
+            throw new UnsupportedOperationException("The engine gives this model whole columns");
         }
 
         @Override
