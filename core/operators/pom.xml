@@ -34,4 +34,29 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- For the tests of the operators in runtime/upgrade. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves it even for a build that compiles no tests. -->
+              <skip>false</skip>
+              <includes>
+                <include>**/aggregate/Calls*</include>
+                <include>**/TwoPhases*</include>
+                <include>**/LongCondition*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

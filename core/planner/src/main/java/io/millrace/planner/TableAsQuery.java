@@ -244,15 +244,14 @@ final class TableAsQuery {
         List<Integer> declaredKey = Arrays.stream(table.getResolvedSchema().getPrimaryKeyIndexes())
                 .boxed()
                 .toList();
-        String trial = trialPlan(query);
-        Plan plan = analysis.read(trial);
+        Plan plan = analysis.read(trialPlan(query));
         // An order by event time is no Sort node: it delays rows until the watermark, and stays.
         Optional<ViewOrder> unsorted =
                 plan.nodes().stream().anyMatch(Sort.class::isInstance) ? ViewOrder.of(statement) : Optional.empty();
         if (unsorted.isPresent()) {
             return create(unsorted.get().withoutClause(), unsorted.get());
         }
-        RowIdentity identity = RowIdentity.of(plan, trial, declaredKey, statement.whole(), analysis);
+        RowIdentity identity = RowIdentity.of(plan, declaredKey, statement.whole(), analysis);
 
         RowType derived = plan.roots().get(0).outputType();
 

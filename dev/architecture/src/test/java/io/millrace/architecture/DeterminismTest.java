@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 class DeterminismTest {
     private static final String[] DETERMINISTIC = {
         "io.millrace.operators..",
+        "io.millrace.upgrade.operators..",
         "io.millrace.expression..",
         "io.millrace.plan.postgres..",
         "io.millrace.state..",
@@ -75,7 +76,7 @@ class DeterminismTest {
     void nothingThatComputesAnEpochGoesThroughACollectionWithoutAnOrder() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.millrace.operators..", "io.millrace.state..")
+                .resideInAnyPackage("io.millrace.operators..", "io.millrace.upgrade.operators..", "io.millrace.state..")
                 .should(new ArchCondition<>("make a hash table and go through a map or set") {
                     @Override
                     public void check(JavaClass type, ConditionEvents events) {
@@ -102,7 +103,11 @@ class DeterminismTest {
     void operatorsStartNoThreads() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.millrace.operators..", "io.millrace.expression..", "io.millrace.state..")
+                .resideInAnyPackage(
+                        "io.millrace.operators..",
+                        "io.millrace.upgrade.operators..",
+                        "io.millrace.expression..",
+                        "io.millrace.state..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.util.concurrent.locks..", "java.nio.file..", "java.net.http..")

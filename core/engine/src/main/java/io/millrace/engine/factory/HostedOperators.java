@@ -9,11 +9,9 @@ import io.millrace.dataflow.OperatorFactory;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.expression.user.FunctionRuntime;
 import io.millrace.operators.lateral.ColumnPredictOperator;
-import io.millrace.operators.lateral.DeltaJoinOperator;
 import io.millrace.operators.lateral.LookupJoinOperator;
 import io.millrace.operators.lateral.LookupSource;
 import io.millrace.operators.lateral.RowCallOperator;
-import io.millrace.plan.DeltaJoin;
 import io.millrace.plan.LookupJoin;
 import io.millrace.plan.ModelPredict;
 import io.millrace.plan.VectorSearch;
@@ -22,7 +20,6 @@ import io.millrace.plan.spec.SourceTable;
 import java.util.List;
 import java.util.Set;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.TableException;
 import org.apache.flink.table.api.ValidationException;
@@ -48,19 +45,8 @@ public final class HostedOperators {
         return LookupJoinOperator.factory(node, inputType, source, compiler);
     }
 
-    /** A delta join of tables of any connectors that Flink can look rows up in. */
-    public static OperatorFactory deltaJoin(
-            DeltaJoin node, RowType leftType, RowType rightType, ReadableConfig settings, ExpressionCompiler compiler) {
-        return DeltaJoinOperator.factory(
-                node,
-                leftType,
-                rightType,
-                lookup -> lookupSource(lookup.source(), lookup.lookupKeys().keySet(), compiler),
-                settings,
-                compiler);
-    }
-
-    private static LookupSource lookupSource(
+    /** Looks rows up in a table of a connector of Flink's. */
+    public static LookupSource lookupSource(
             SourceTable sourceTable, Set<Integer> keyColumns, ExpressionCompiler compiler) {
         FunctionRuntime runtime = compiler.functions();
         HostedTable table = HostedTable.create(sourceTable, runtime.config(), runtime.classLoader());

@@ -21,11 +21,9 @@ import io.millrace.operators.UpsertMaterializeOperator;
 import io.millrace.operators.WatermarkAssignerOperator;
 import io.millrace.operators.aggregate.GlobalGroupAggregateOperator;
 import io.millrace.operators.aggregate.GroupAggregateOperator;
-import io.millrace.operators.aggregate.IncrementalGroupAggregateOperator;
 import io.millrace.operators.aggregate.LocalGroupAggregateOperator;
 import io.millrace.operators.join.IntervalJoinOperator;
 import io.millrace.operators.join.JoinOperator;
-import io.millrace.operators.join.MultiJoinOperator;
 import io.millrace.operators.join.TemporalJoinOperator;
 import io.millrace.operators.join.WindowJoinOperator;
 import io.millrace.operators.lateral.AsyncCalcOperator;
@@ -301,8 +299,7 @@ final class OperatorTable {
             return LocalGroupAggregateOperator.factory(aggregate, input(aggregate, 0), expressions);
         } else if (node instanceof GlobalGroupAggregate aggregate) {
             return GlobalGroupAggregateOperator.factory(aggregate, input(aggregate, 0), expressions, totalWaitMillis());
-        } else if (node instanceof IncrementalGroupAggregate aggregate) {
-            return IncrementalGroupAggregateOperator.factory(aggregate, input(aggregate, 0), expressions);
+
         } else if (node instanceof WindowTableFunction function) {
             return WindowTableFunctionOperator.factory(function, input(function, 0));
         } else if (node instanceof GroupWindowAggregate aggregate) {
@@ -351,10 +348,10 @@ final class OperatorTable {
                     upsertInputs(join),
                     inputsWith(join, changes -> !changes.updates() && !changes.deletes()),
                     expressions);
-        } else if (node instanceof DeltaJoin join) {
-            return HostedOperators.deltaJoin(join, input(join, 0), input(join, 1), settings(join), expressions);
-        } else if (node instanceof MultiJoin join) {
-            return MultiJoinOperator.factory(join, inputs(join), expressions);
+        } else if (node instanceof DeltaJoin
+                || node instanceof MultiJoin
+                || node instanceof IncrementalGroupAggregate) {
+            return EarlierOperators.load().factory(node, inputs(node), settings(node), expressions);
         } else if (node instanceof WindowJoin join) {
             return WindowJoinOperator.factory(join, input(join, 0), input(join, 1), sessionZone(), expressions);
         } else if (node instanceof IntervalJoin join) {

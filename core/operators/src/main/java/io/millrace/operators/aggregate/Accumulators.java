@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A slot that is not in use is in its initial state; that of a group without rows. Slots below the capacity given by
  * {@link #ensureCapacity} may be used without further ado, and whoever stops to use one calls {@link #reset}.
  */
-abstract class Accumulators implements AutoCloseable {
+public abstract class Accumulators implements AutoCloseable {
     /** Begins a snapshot that has more than accumulator columns, in the place of their number of rows. */
     static final int EXTENDED_SNAPSHOT = -1;
 
@@ -186,7 +186,7 @@ abstract class Accumulators implements AutoCloseable {
         return new RecordReader(bytes);
     }
 
-    static int[] slotsBelow(int slotLimit) {
+    public static int[] slotsBelow(int slotLimit) {
         int[] slots = new int[slotLimit];
         Arrays.setAll(slots, slot -> slot);
         return slots;

@@ -31,7 +31,7 @@ public final class AggregateRecords {
                         distinctValues[set], plan.distinctSets().get(set)));
     }
 
-    DistinctRecords distinct(int set) {
+    public DistinctRecords distinct(int set) {
         return distinct[set];
     }
 

@@ -57,7 +57,7 @@ public final class AggregateState implements AutoCloseable {
         return accumulators[call];
     }
 
-    int distinctSetCount() {
+    public int distinctSetCount() {
         return distinctValues.length;
     }
 
@@ -89,14 +89,14 @@ public final class AggregateState implements AutoCloseable {
     }
 
     /** Forgets the accumulators of a group but not its distinct values. */
-    void resetAccumulators(int slot) {
+    public void resetAccumulators(int slot) {
         for (Accumulators each : accumulators) {
             each.reset(slot);
         }
     }
 
     /** Whether a group has distinct values. */
-    boolean hasDistinctValues(int slot) {
+    public boolean hasDistinctValues(int slot) {
         for (int set = 0; set < distinctValues.length; set++) {
             if (counted(set).hasValues(slot) || records.distinct(set).hasColdValues(slot)) {
                 return true;
@@ -296,7 +296,7 @@ public final class AggregateState implements AutoCloseable {
      * @param valueSlots the group of each row's distinct values
      * @param slots the group of each row's accumulators, one and the same for all rows of a group of values
      */
-    void mergeIncrements(Batch batch, int firstColumn, int[] valueSlots, int[] slots) {
+    public void mergeIncrements(Batch batch, int firstColumn, int[] valueSlots, int[] slots) {
         int column = mergeAccumulators(batch, firstColumn, slots);
         int[] slotOfValues =
                 new int[Arrays.stream(valueSlots, 0, batch.size()).max().orElse(0) + 1];
@@ -406,7 +406,7 @@ public final class AggregateState implements AutoCloseable {
         return PartialRemainders.append(columns, accumulators, slots, count);
     }
 
-    Column[] accumulatorColumnsWithoutDistinct(int[] slots, int count) {
+    public Column[] accumulatorColumnsWithoutDistinct(int[] slots, int count) {
         Column[] columns = new Column[width() - distinctValues.length];
         int column = 0;
         for (Accumulators each : accumulators) {

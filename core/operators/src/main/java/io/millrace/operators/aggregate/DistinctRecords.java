@@ -15,7 +15,7 @@ import java.util.Arrays;
  * long list is evicted, or stays while others are, each value becomes an entry of its own under that id, and comes back only when it
  * occurs again. So one group may have more distinct values than fit in memory.
  */
-final class DistinctRecords {
+public final class DistinctRecords {
     private static final long NO_ID = 0;
 
     private final DistinctState distinct;
@@ -103,7 +103,7 @@ final class DistinctRecords {
         distinct.insert(loaded, AggregateState.gather(groups, rows, found), readOccurrences(records, found), found);
     }
 
-    void write(int[] groups, int count, RecordWriter[] records) {
+    public void write(int[] groups, int count, RecordWriter[] records) {
         Members.Out members = new Members.Out();
         int[][] lists = new int[count][];
         for (int i = 0; i < count; i++) {
@@ -151,7 +151,7 @@ final class DistinctRecords {
         }
     }
 
-    void read(int[] groups, int count, RecordReader[] records) {
+    public void read(int[] groups, int count, RecordReader[] records) {
         for (int i = 0; i < count; i++) {
             setId(groups[i], cold.readListId(records[i]));
         }

@@ -53,7 +53,7 @@ public final class EpochKeys {
     }
 
     /** The columns of all keys in order, with others behind them. */
-    Column[] columnsWith(Column[] others) {
+    public Column[] columnsWith(Column[] others) {
         Column[] keyColumns = columns();
         Column[] columns = Arrays.copyOf(keyColumns, keyColumns.length + others.length);
         System.arraycopy(others, 0, columns, keyColumns.length, others.length);

@@ -10,7 +10,7 @@ import java.io.IOException;
  * By join key, the row that came last on each side of a join. Those of a key lie side by side: who has looked for a match in
  * one soon changes the other.
  */
-final class ChainHeads {
+public final class ChainHeads {
     /** The key has no row. */
     static final int NONE = -1;
 
@@ -20,12 +20,12 @@ final class ChainHeads {
     private final int sides;
     private final IntPages rows = new IntPages(NONE);
 
-    ChainHeads(int sides) {
+    public ChainHeads(int sides) {
         this.sides = sides;
     }
 
     /** Takes up the keys that the last batch brought. */
-    void addKeys(KeyTable keys) {
+    public void addKeys(KeyTable keys) {
         rows.ensureCapacity(Math.multiplyExact(keys.slotLimit(), sides));
         for (int i = 0; i < keys.newSlotCount(); i++) {
             setAll(keys.newSlots()[i], NONE);
@@ -33,7 +33,7 @@ final class ChainHeads {
     }
 
     /** The key, which has no rows, has been removed. */
-    void forgetKey(int key) {
+    public void forgetKey(int key) {
         setAll(key, FORGOTTEN);
     }
 
@@ -52,15 +52,15 @@ final class ChainHeads {
         rows.set(key * sides + side, row);
     }
 
-    long sizeBytes() {
+    public long sizeBytes() {
         return rows.sizeBytes();
     }
 
-    void snapshot(int keyLimit, DataOutput out) throws IOException {
+    public void snapshot(int keyLimit, DataOutput out) throws IOException {
         rows.write(keyLimit * sides, out);
     }
 
-    void restore(int keyLimit, DataInput in) throws IOException {
+    public void restore(int keyLimit, DataInput in) throws IOException {
         rows.read(keyLimit * sides, in);
     }
 }

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  * @param kind how many rows a join key can have
  * @param columns for {@link Kind#UNIQUE}: columns that tell the rows of one join key apart, the join keys first
  */
-record InputKey(Kind kind, int[] columns) {
+public record InputKey(Kind kind, int[] columns) {
     enum Kind {
         /** The join key has at most one row: a row takes the place of the one before. */
         SINGLE_ROW,
@@ -20,7 +20,7 @@ record InputKey(Kind kind, int[] columns) {
     }
 
     /** @param upsertKeys each a set of columns unique in the input */
-    static InputKey of(int[] joinKeys, List<int[]> upsertKeys) {
+    public static InputKey of(int[] joinKeys, List<int[]> upsertKeys) {
         if (upsertKeys.isEmpty()) {
             return new InputKey(Kind.MULTISET, new int[0]);
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * What rows must meet to be joined, besides equal keys: a condition over the columns of all inputs, in their order. Keeps
  * scratch space, so every operator instance has its own.
  */
-final class JoinCondition implements AutoCloseable {
+public final class JoinCondition implements AutoCloseable {
     private final CompiledFilter filter;
     private final BitSet columns;
     private int[] selected = {};
@@ -30,7 +30,7 @@ final class JoinCondition implements AutoCloseable {
     }
 
     /** Compiles a condition; null gives null. */
-    static @Nullable Compiled<CompiledFilter> compile(
+    public static @Nullable Compiled<CompiledFilter> compile(
             @Nullable Expression condition, RowType leftType, RowType rightType, ExpressionCompiler compiler) {
         if (condition == null) {
             return null;
@@ -45,7 +45,8 @@ final class JoinCondition implements AutoCloseable {
      *
      * @param condition what was compiled, which tells what columns it reads; null if that is not known
      */
-    static @Nullable JoinCondition of(@Nullable Compiled<CompiledFilter> compiled, @Nullable Expression condition) {
+    public static @Nullable JoinCondition of(
+            @Nullable Compiled<CompiledFilter> compiled, @Nullable Expression condition) {
         if (compiled == null) {
             return null;
         }
@@ -59,19 +60,19 @@ final class JoinCondition implements AutoCloseable {
     }
 
     /** The columns that it reads; what {@link #select} gets may have anything in the others. */
-    BitSet columns() {
+    public BitSet columns() {
         return columns;
     }
 
     /** Finds the candidates that meet the condition; returns how many are in {@link #selected}. */
-    int select(Batch candidates, EvaluationContext evaluation) {
+    public int select(Batch candidates, EvaluationContext evaluation) {
         evaluation.checkCanceled();
         selected = SlotArrays.scratch(selected, candidates.size());
         return filter.select(candidates, selected, evaluation);
     }
 
     /** The candidates found last, ascending. */
-    int[] selected() {
+    public int[] selected() {
         return selected;
     }
 

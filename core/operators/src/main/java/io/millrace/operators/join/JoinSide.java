@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Where rows have a time to live it counts, for each row, from when it came, replaced another, or its degree changed. Flink
  * keeps equal rows as one with a number, so that they live as long as the last that came; here each lives by itself.
  */
-final class JoinSide implements ColdLists.Rows {
+public final class JoinSide implements ColdLists.Rows {
     /** End of a list. */
-    static final int NONE = ChainHeads.NONE;
+    public static final int NONE = ChainHeads.NONE;
 
     /** In place of a unique key's row: the key has been removed. */
     private static final int FORGOTTEN = -2;
@@ -79,7 +79,7 @@ final class JoinSide implements ColdLists.Rows {
      * @param chains links the rows of each join key; new join keys are made known to its {@link ChainHeads} before rows come
      * @param ttlMillis how long a row without writes is kept; 0: for ever
      */
-    JoinSide(List<LogicalType> types, InputKey inputKey, RowChains chains, boolean hasDegrees, long ttlMillis) {
+    public JoinSide(List<LogicalType> types, InputKey inputKey, RowChains chains, boolean hasDegrees, long ttlMillis) {
         this.chains = chains;
         this.inputKey = inputKey;
         this.hasDegrees = hasDegrees;
@@ -110,7 +110,7 @@ final class JoinSide implements ColdLists.Rows {
         return ranges;
     }
 
-    RowTable rows() {
+    public RowTable rows() {
         return rows;
     }
 
@@ -128,12 +128,12 @@ final class JoinSide implements ColdLists.Rows {
     }
 
     /** Processing time has come to a time; what has expired is to be taken by {@link #forgetNextExpired} first. */
-    void advanceTo(long processingTimeMillis) {
+    public void advanceTo(long processingTimeMillis) {
         nowMillis = processingTimeMillis;
     }
 
     /** Takes away a row that has expired; returns its join key, or -1 if there is none. */
-    int forgetNextExpired() {
+    public int forgetNextExpired() {
         int slot = ttl.nextExpired(nowMillis);
         if (slot < 0) {
             return NONE;
@@ -156,22 +156,22 @@ final class JoinSide implements ColdLists.Rows {
     }
 
     /** When expired rows are to be taken though no row comes. */
-    long nextTimerMillis() {
+    public long nextTimerMillis() {
         return ttl.nextTimerMillis();
     }
 
     /** The newest row of a join key, or {@link #NONE}; less than that if the key has been removed. */
-    int newest(int key) {
+    public int newest(int key) {
         return chains.newest(key);
     }
 
     /** The row of the same join key that came before another, or {@link #NONE}. */
-    int older(int row) {
+    public int older(int row) {
         return chains.older(row);
     }
 
     /** Gives the slots of all rows in memory, key by key. */
-    void forEachRow(int keyLimit, IntConsumer action) {
+    public void forEachRow(int keyLimit, IntConsumer action) {
         for (int key = 0; key < keyLimit; key++) {
             for (int row = chains.newest(key); row >= 0; row = chains.older(row)) {
                 action.accept(row);
@@ -180,7 +180,7 @@ final class JoinSide implements ColdLists.Rows {
     }
 
     /** To be called with a batch before its rows are added or retracted. */
-    void begin(Batch batch) {
+    public void begin(Batch batch) {
         if (uniqueKeys != null) {
             uniqueSlots = SlotArrays.scratch(uniqueSlots, batch.size());
             uniqueKeys.findOrInsert(batch, inputKey.columns(), uniqueSlots);
@@ -212,7 +212,7 @@ final class JoinSide implements ColdLists.Rows {
      * @param batchRows the rows, {@code [0, count)}
      * @param degreesByRow by row of the batch, if there are degrees
      */
-    void apply(Batch batch, int[] keys, int[] batchRows, int count, int[] degreesByRow) {
+    public void apply(Batch batch, int[] keys, int[] batchRows, int count, int[] degreesByRow) {
         if (batch.rowKinds() == null && inputKey.kind() == InputKey.Kind.MULTISET && !ttl.isOn()) {
             addAll(batch, keys, batchRows, count, degreesByRow);
             return;
@@ -336,7 +336,7 @@ final class JoinSide implements ColdLists.Rows {
     }
 
     /** To be called when all rows of a batch are done: forgets unique keys that have no row. */
-    void end(Batch batch) {
+    public void end(Batch batch) {
         if (ranges != null) {
             ranges.endBatch();
         }
@@ -511,11 +511,11 @@ final class JoinSide implements ColdLists.Rows {
     }
 
     /** Number of rows. */
-    int size() {
+    public int size() {
         return rows.size();
     }
 
-    long sizeBytes() {
+    public long sizeBytes() {
         return rows.sizeBytes()
                 + ttl.sizeBytes()
                 + (uniqueKeys == null ? 0 : uniqueKeys.sizeBytes())
@@ -529,7 +529,7 @@ final class JoinSide implements ColdLists.Rows {
     }
 
     /** Bytes: rows; links and degrees by row; unique keys with their rows; times of writes. */
-    void snapshot(DataOutput out) throws IOException {
+    public void snapshot(DataOutput out) throws IOException {
         rows.snapshot(out);
         chains.snapshot(rows.slotLimit(), out);
         if (hasDegrees) {
@@ -542,7 +542,7 @@ final class JoinSide implements ColdLists.Rows {
         ttl.snapshot(out);
     }
 
-    void restore(int keyLimit, DataInput in) throws IOException {
+    public void restore(int keyLimit, DataInput in) throws IOException {
         rows.restore(in);
         chains.restore(rows.slotLimit(), in);
         if (hasDegrees) {

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Combinations of rows, one each of the first inputs of a join of many, which grow by one input at a time. Each belongs to a
  * row of the batch that came in and carries the kind of the change that it will be.
  */
-final class JoinTuples {
+public final class JoinTuples {
     /** In place of a row: nulls. */
-    static final int MISSING = -1;
+    public static final int MISSING = -1;
 
     /** By input, then by tuple: its row. */
     private final int[][] rows;
@@ -23,48 +23,48 @@ final class JoinTuples {
     private int count;
 
     /** @param depth number of inputs that the tuples have rows of */
-    JoinTuples(int depth) {
+    public JoinTuples(int depth) {
         rows = new int[depth][16];
     }
 
-    int depth() {
+    public int depth() {
         return rows.length;
     }
 
-    int count() {
+    public int count() {
         return count;
     }
 
-    int origin(int tuple) {
+    public int origin(int tuple) {
         return origins[tuple];
     }
 
-    int[] origins() {
+    public int[] origins() {
         return origins;
     }
 
-    int prefix(int tuple) {
+    public int prefix(int tuple) {
         return prefixes[tuple];
     }
 
-    byte kind(int tuple) {
+    public byte kind(int tuple) {
         return kinds[tuple];
     }
 
     /** By tuple: its row of an input, or {@link #MISSING}. */
-    int[] rows(int input) {
+    public int[] rows(int input) {
         return rows[input];
     }
 
     /** Adds a tuple without rows. */
-    void add(int origin, byte kind) {
+    public void add(int origin, byte kind) {
         ensureOne();
         origins[count] = origin;
         kinds[count++] = kind;
     }
 
     /** Adds a tuple that grows from one of another depth by a row. */
-    void add(JoinTuples from, int prefix, int row, byte kind) {
+    public void add(JoinTuples from, int prefix, int row, byte kind) {
         ensureOne();
         int last = rows.length - 1;
         for (int input = 0; input < last; input++) {
@@ -89,7 +89,7 @@ final class JoinTuples {
     }
 
     /** The kinds as a batch has them: null if all are inserts. */
-    byte @Nullable [] rowKinds() {
+    public byte @Nullable [] rowKinds() {
         for (int i = 0; i < count; i++) {
             if (kinds[i] != Batch.INSERT) {
                 return Arrays.copyOf(kinds, count);

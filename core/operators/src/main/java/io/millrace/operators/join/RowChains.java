@@ -10,7 +10,7 @@ import java.io.IOException;
  * row that comes changes what is said of its key, and no row that came long ago and lies in no cache. Once a row is taken
  * out from far down its list, they are linked the other way, too.
  */
-final class RowChains {
+public final class RowChains {
     private static final int NONE = ChainHeads.NONE;
 
     /** A removal walks past at most so many rows. */
@@ -25,7 +25,7 @@ final class RowChains {
 
     private boolean isTwoWay;
 
-    RowChains(ChainHeads newest, int side) {
+    public RowChains(ChainHeads newest, int side) {
         this.newest = newest;
         this.side = side;
     }

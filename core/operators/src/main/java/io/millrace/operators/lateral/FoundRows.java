@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
  * @param rows the rows found; may be none
  * @param leftRows the left row of each
  */
-record FoundRows(Batch rows, int[] leftRows) {
+public record FoundRows(Batch rows, int[] leftRows) {
     private static final int MISSING = -1;
 
-    int size() {
+    public int size() {
         return rows.size();
     }
 
     /** Those that meet a condition on themselves. */
-    FoundRows filter(CompiledFilter condition, EvaluationContext evaluation) {
+    public FoundRows filter(CompiledFilter condition, EvaluationContext evaluation) {
         return size() == 0 ? this : keep(condition, rows, evaluation);
     }
 
@@ -48,7 +48,7 @@ record FoundRows(Batch rows, int[] leftRows) {
      *
      * @param isFoundFirst whether their columns come before those of the left row
      */
-    Batch joined(Batch left, boolean isFoundFirst) {
+    public Batch joined(Batch left, boolean isFoundFirst) {
         Batch gathered = left.gather(leftRows, size());
         return isFoundFirst
                 ? gathered.withColumns(concat(rows.columns(), gathered.columns()))
@@ -56,7 +56,7 @@ record FoundRows(Batch rows, int[] leftRows) {
     }
 
     /** Those whose left rows are themselves {@code source.rows()}, as rows of the left rows of these. */
-    FoundRows through(FoundRows source) {
+    public FoundRows through(FoundRows source) {
         int[] farLeftRows = new int[size()];
         for (int i = 0; i < farLeftRows.length; i++) {
             farLeftRows[i] = source.leftRows[leftRows[i]];
@@ -65,7 +65,7 @@ record FoundRows(Batch rows, int[] leftRows) {
     }
 
     /** The first of those that are equal and have the same left row. */
-    FoundRows distinct(RowType type) {
+    public FoundRows distinct(RowType type) {
         List<LogicalType> types = new ArrayList<>(type.getChildren());
         types.add(new IntType(false));
         int[] all = new int[types.size()];
@@ -85,7 +85,7 @@ record FoundRows(Batch rows, int[] leftRows) {
     }
 
     /** Joins these with others, of which those with the same left row belong together. */
-    FoundRows product(FoundRows others) {
+    public FoundRows product(FoundRows others) {
         int[] mine = new int[Math.max(size(), others.size())];
         int[] theirs = new int[mine.length];
         int count = 0;
@@ -123,7 +123,7 @@ record FoundRows(Batch rows, int[] leftRows) {
     }
 
     /** The same with other columns; the projection drops no row. */
-    FoundRows project(CompiledCalc projection, RowType projected, EvaluationContext evaluation) {
+    public FoundRows project(CompiledCalc projection, RowType projected, EvaluationContext evaluation) {
         Batch result = size() == 0 ? null : projection.apply(rows, evaluation);
         return new FoundRows(result == null ? new BatchBuilder(projected).build() : result, leftRows);
     }

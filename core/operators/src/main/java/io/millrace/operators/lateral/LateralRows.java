@@ -11,16 +11,16 @@ import org.apache.flink.table.types.logical.RowType;
  * Collects the rows that are found for the rows of a batch, left row by left row: either as Flink's {@link RowData} or
  * column by column.
  */
-final class LateralRows {
+public final class LateralRows {
     private final BatchBuilder rows;
     private int[] leftRows = new int[64];
 
-    LateralRows(RowType type) {
+    public LateralRows(RowType type) {
         rows = new BatchBuilder(type);
     }
 
     /** Appends a row found for a left row, whatever kind it has: its kind is that of the left row. */
-    void add(int leftRow, RowData row) {
+    public void add(int leftRow, RowData row) {
         foundFor(leftRow);
         rows.append(row, Batch.INSERT);
     }
@@ -53,7 +53,7 @@ final class LateralRows {
     }
 
     /** What was collected; begins anew. */
-    FoundRows take() {
+    public FoundRows take() {
         int count = rows.size();
         return new FoundRows(rows.build(), Arrays.copyOf(leftRows, count));
     }

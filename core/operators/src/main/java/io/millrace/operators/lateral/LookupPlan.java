@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param condition on the joined row
  * @param isFoundFirst whether what is found comes first in the joined row
  */
-record LookupPlan(
+public record LookupPlan(
         RowType tableType,
         RowType foundType,
         Compiled<CompiledCalc> keys,
@@ -55,7 +55,7 @@ record LookupPlan(
         ExternalCalls.Settings<Collection<RowData>> settings,
         FunctionRuntime runtime) {
 
-    static LookupPlan of(LookupJoin node, RowType inputType, LookupSource source, ExpressionCompiler compiler) {
+    public static LookupPlan of(LookupJoin node, RowType inputType, LookupSource source, ExpressionCompiler compiler) {
         CorrelateOperator.requireInnerOrLeft(node.joinType());
         String name = "The lookup in table " + node.table().table().displayName();
         ClassLoader classLoader = compiler.functions().classLoader();
@@ -84,7 +84,7 @@ record LookupPlan(
      * @param inputType of the rows that give the keys
      * @param condition on these rows and those found, in the order of the tables; or null
      */
-    static LookupPlan of(
+    public static LookupPlan of(
             DeltaJoin.Lookup lookup,
             RowType inputType,
             @Nullable Expression condition,
@@ -141,7 +141,7 @@ record LookupPlan(
                 : RowType.of(projection.stream().map(Expression::type).toArray(LogicalType[]::new));
     }
 
-    static @Nullable Compiled<CompiledCalc> projection(
+    public static @Nullable Compiled<CompiledCalc> projection(
             ExpressionCompiler compiler, RowType tableType, List<Expression> projection) {
         return projection.isEmpty() ? null : compiler.compileCalc(tableType, projection, null);
     }
@@ -156,7 +156,7 @@ record LookupPlan(
                 : new Call(new BuiltIn("AND", 1, "BINARY"), all, new BooleanType());
     }
 
-    static @Nullable Compiled<CompiledFilter> filter(
+    public static @Nullable Compiled<CompiledFilter> filter(
             ExpressionCompiler compiler, RowType type, @Nullable Expression condition) {
         return condition == null ? null : compiler.compileFilter(type, condition);
     }

@@ -17,7 +17,7 @@ import org.apache.flink.table.connector.source.lookup.cache.LookupCache;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up what belongs to the rows of an epoch: filter, key, lookup, filter and projection of what is found, condition. */
-final class LookupStage implements AutoCloseable {
+public final class LookupStage implements AutoCloseable {
     private final LookupPlan plan;
     private final CompiledCalc keys;
     private final @Nullable CompiledFilter preFilter;
@@ -30,7 +30,7 @@ final class LookupStage implements AutoCloseable {
     private EvaluationContext evaluation = EvaluationContext.of(0, EvaluationContext.NO_WATERMARK);
     private ExternalCalls externalCalls = ExternalCalls.WAITING;
 
-    LookupStage(LookupPlan plan) {
+    public LookupStage(LookupPlan plan) {
         this.plan = plan;
         this.keys = plan.keys().newInstance();
         this.preFilter = plan.preFilter() == null ? null : plan.preFilter().newInstance();
@@ -42,7 +42,7 @@ final class LookupStage implements AutoCloseable {
         this.lookups = new DistinctLookups(plan.keyTypes(), plan.tableType());
     }
 
-    void open(OperatorContext context) {
+    public void open(OperatorContext context) {
         evaluation = new OperatorEvaluation(context);
         externalCalls = context.externalCalls();
         if (plan.cache() != null) {
@@ -71,7 +71,7 @@ final class LookupStage implements AutoCloseable {
      *
      * @param wanted by batch and row, whether to look up
      */
-    List<FoundRows> find(List<Batch> batches, List<boolean[]> wanted) {
+    public List<FoundRows> find(List<Batch> batches, List<boolean[]> wanted) {
         return find(batches, wanted, (batch, row, failure) -> {
             throw failure;
         });
@@ -82,7 +82,7 @@ final class LookupStage implements AutoCloseable {
         void add(int batch, int row, MillraceException failure);
     }
 
-    List<FoundRows> find(List<Batch> batches, List<boolean[]> wanted, Failures failures) {
+    public List<FoundRows> find(List<Batch> batches, List<boolean[]> wanted, Failures failures) {
         List<DistinctLookups.Asking> asking = new ArrayList<>();
         for (int i = 0; i < batches.size(); i++) {
             asking.add(lookups.add(Objects.requireNonNull(keys.apply(batches.get(i), evaluation)), wanted.get(i)));

@@ -11,17 +11,17 @@ import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
 
 /** Copies columns of rows out of batches: as inserts, to be kept, and equal where the values are. */
-final class RowCopies {
+public final class RowCopies {
     private final ProjectedRowData projected;
     private final RowDataSerializer serializer;
 
-    RowCopies(RowType type, int[] columns) {
+    public RowCopies(RowType type, int[] columns) {
         this.projected = ProjectedRowData.from(columns);
         this.serializer = new RowDataSerializer(
                 Arrays.stream(columns).mapToObj(type::getTypeAt).toArray(LogicalType[]::new));
     }
 
-    BinaryRowData of(Batch batch, int row) {
+    public BinaryRowData of(Batch batch, int row) {
         BinaryRowData copy = serializer
                 .toBinaryRow(projected.replaceRow(new BatchRow(batch).at(row)))
                 .copy();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A condition for tests: BIGINT columns compared with each other; what is null meets none. */
-record LongCondition(List<Comparison> comparisons) implements Compiled<CompiledFilter> {
+public record LongCondition(List<Comparison> comparisons) implements Compiled<CompiledFilter> {
     private record Comparison(int column, int other, boolean isEqual) {
         boolean holds(Batch batch, int row) {
             LongColumn left = (LongColumn) batch.column(column);
@@ -19,15 +19,15 @@ record LongCondition(List<Comparison> comparisons) implements Compiled<CompiledF
         }
     }
 
-    static LongCondition equal(int column, int other) {
+    public static LongCondition equal(int column, int other) {
         return new LongCondition(List.of(new Comparison(column, other, true)));
     }
 
-    static LongCondition lessThan(int column, int other) {
+    public static LongCondition lessThan(int column, int other) {
         return new LongCondition(List.of(new Comparison(column, other, false)));
     }
 
-    LongCondition and(LongCondition more) {
+    public LongCondition and(LongCondition more) {
         List<Comparison> both = new ArrayList<>(comparisons);
         both.addAll(more.comparisons);
         return new LongCondition(both);

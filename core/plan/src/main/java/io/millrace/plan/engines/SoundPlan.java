@@ -8,14 +8,13 @@ import io.millrace.plan.changelog.Changes;
 import io.millrace.plan.changelog.ChangesOfNodes;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.changelog.RetainedResults;
-import io.millrace.plan.legacy.LegacyPlans;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.flink.types.RowKind;
 
-/** A plan as the native engine runs it, with the changes that each node emits. One of Flink's optimizer gets the corrections of {@link LegacyPlans}. */
+/** A plan as the native engine runs it, with the changes that each node emits. One of Flink's optimizer gets the corrections of {@link EarlierPlans}. */
 public final class SoundPlan {
     private final Plan plan;
     private final ChangesOfNodes changes;
@@ -28,7 +27,7 @@ public final class SoundPlan {
 
     /**
      * @param sources the kinds of rows that a table gives
-     * @param takesUpdates see {@link LegacyPlans#corrected}
+     * @param takesUpdates see {@link EarlierPlans#corrected}
      * @param settings those of the script
      */
     public static SoundPlan of(
@@ -38,7 +37,7 @@ public final class SoundPlan {
             Map<String, String> settings) {
         ChangesOfNodes changes = new ChangesOfNodes(sources, settings);
         if (!plan.isFinal()) {
-            return new SoundPlan(LegacyPlans.corrected(plan, sources, takesUpdates, settings), changes);
+            return new SoundPlan(EarlierPlans.load().corrected(plan, sources, takesUpdates, settings), changes);
         }
         return new SoundPlan(KeyedChangelogs.isOn(settings) ? KeyedChangelogs.normalized(plan) : plan, changes);
     }

@@ -3,14 +3,11 @@ package io.millrace.planner.analysis;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanException;
-import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.changelog.RetainedResults;
 import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.plan.legacy.LegacyPlans;
-import io.millrace.plan.legacy.RisingRows;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.tables.ServedCatalog;
 import java.util.HashMap;
@@ -18,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.Catalog;
@@ -52,7 +48,7 @@ public final class PlanAnalysis {
     /** The plan with the engine's corrections; empty if the native engine cannot run it. */
     public Optional<Plan> asRun(String planJson) {
         try {
-            return sound(read(planJson), sink -> true).map(SoundPlan::plan);
+            return sound(read(planJson)).map(SoundPlan::plan);
         } catch (PlanException e) {
             return Optional.empty();
         }
@@ -78,23 +74,21 @@ public final class PlanAnalysis {
     /** Whether {@link RetainedResults#OPTION} makes a difference. */
     private boolean retainsResults(Plan plan) {
         return plan.nodes().stream().anyMatch(RetainedResults::isExternalCall)
-                && sound(plan, sink -> true)
+                && sound(plan)
                         .filter(sound -> sound.plan().nodes().stream().anyMatch(sound::retainsResults))
                         .isPresent();
     }
 
     /** Empty if the native engine refuses the plan, which it reports itself. */
-    Optional<SoundPlan> sound(Plan plan, Predicate<Sink> takesUpdates) {
+    Optional<SoundPlan> sound(Plan plan) {
 
         Map<Integer, Set<RowKind>> kinds = new HashMap<>();
         Map<String, String> settings =
                 new HashMap<>(flink.getConfig().getConfiguration().toMap());
-        settings.put(LegacyPlans.DECORRELATED_BY_FLINK.key(), "false");
-        settings.put(RetainedResults.OPTION.key(), "true");
-        settings.put(RisingRows.OPTION.key(), "true");
+
         try {
             return Optional.of(SoundPlan.of(
-                    plan, scan -> kinds.computeIfAbsent(scan.id(), id -> rowKinds(scan)), takesUpdates, settings));
+                    plan, scan -> kinds.computeIfAbsent(scan.id(), id -> rowKinds(scan)), sink -> true, settings));
         } catch (MillraceException e) {
             return Optional.empty();
         }

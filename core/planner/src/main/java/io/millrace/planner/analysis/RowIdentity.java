@@ -10,8 +10,6 @@ import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.changelog.UniqueKeys;
 import io.millrace.plan.engines.SoundPlan;
-import io.millrace.plan.json.CompiledPlanJson;
-import io.millrace.plan.legacy.TemporalFilters;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
@@ -46,21 +44,17 @@ public record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilte
 
     /**
      * @param plan the plan of the query into a sink that takes all changes
-     * @param trialJson the same plan as JSON
      * @param declaredKey empty if the statement declares none
      */
-    public static RowIdentity of(
-            Plan plan, String trialJson, List<Integer> declaredKey, SqlStatement statement, PlanAnalysis analysis) {
+    public static RowIdentity of(Plan plan, List<Integer> declaredKey, SqlStatement statement, PlanAnalysis analysis) {
         Sink sink = (Sink) plan.roots().get(0);
-        boolean isTemporal = plan.isFinal()
-                ? plan.nodes().stream().anyMatch(node -> node instanceof TemporalFilter || node instanceof ClockColumns)
-                : TemporalFilters.applyTo(plan, sink);
+        boolean isTemporal =
+                plan.nodes().stream().anyMatch(node -> node instanceof TemporalFilter || node instanceof ClockColumns);
         UniqueKeys keys = new UniqueKeys(plan);
         List<Integer> claimed = Objects.requireNonNullElse(sink.inputUpsertKey(), List.of());
         boolean hasUpsertKey = !claimed.isEmpty() && keys.admits(sink, claimed);
 
-        Plan marked = isTemporal ? analysis.read(withTemporalFilters(trialJson)) : plan;
-        Optional<SoundPlan> sound = analysis.sound(marked, any -> hasUpsertKey || !declaredKey.isEmpty());
+        Optional<SoundPlan> sound = analysis.sound(plan);
         boolean isInsertOnly = !isTemporal
                 && sink.inputChangelogMode().containsOnly(RowKind.INSERT)
                 && sound.map(run -> run.input(run.plan().node(sink.id()), 0).isInsertOnly())
@@ -92,14 +86,6 @@ public record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilte
                         new RowIdentity(unique.isEmpty() ? Kind.SINGLE_ROW : Kind.UNIQUE_KEY, unique, isTemporal))
                 .orElseGet(() -> new RowIdentity(
                         Kind.ORDINALS, IntStream.range(0, columns).boxed().toList(), isTemporal));
-    }
-
-    private static String withTemporalFilters(String trialJson) {
-        CompiledPlanJson plan = CompiledPlanJson.parseExact(trialJson);
-        plan.nodes().stream()
-                .filter(node -> !CompiledPlanJson.sinkTable(node).isMissingNode())
-                .forEach(SinkMarker.TEMPORAL_FILTERS::set);
-        return plan.toJson();
     }
 
     /** Without an upsert key a retraction finds its row by all values, so it has to be computed to the same values again. */

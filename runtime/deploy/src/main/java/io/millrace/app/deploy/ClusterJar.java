@@ -10,8 +10,10 @@ import io.millrace.connect.ConnectorRegistry;
 import io.millrace.connect.file.FileLocation;
 import io.millrace.connect.format.Format;
 import io.millrace.data.Batch;
+import io.millrace.engine.graph.EarlierOperators;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.flink.job.JobJar;
+import io.millrace.plan.engines.EarlierPlans;
 import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.postgres.Kernel;
@@ -66,6 +68,11 @@ final class ClusterJar {
                 .withPackageOf(Batch.class)
                 .with(ConstantEvaluator.class, ConstantEvaluator.load().getClass());
         spec.login().values().forEach(jar::withClassIn);
+        if (!scripts.stream()
+                .allMatch(script -> script.plan(runtime.userClasses()).isFinal())) {
+            jar.with(EarlierPlans.class, EarlierPlans.load().getClass())
+                    .with(EarlierOperators.class, EarlierOperators.load().getClass());
+        }
         ClusterJar made = new ClusterJar(runtime.userClasses(), jar);
         ConnectorRegistry connectors = runtime.connectors();
         scripts.forEach(script -> made.add(script, options -> made.addNative(options, connectors)));
