@@ -330,7 +330,6 @@ class ServeApiTest {
         JsonNode rows = api.get("/api/tables/suspicious_orders").json();
         assertThat(rows.at("/rows/0/invoice").asText()).isEqualTo("9");
         assertThat(rows.get("rows")).hasSize(10);
-        assertThat(table("suspicious_orders").get("retainedRows").isNull()).isTrue();
         try (ApiClient.Events events = api.events("/api/tables/suspicious_orders/changes?snapshot=true")) {
             for (int i = 7; i < 10; i++) {
                 assertThat(events.next("snapshot").json().at("/row/invoice").asInt())

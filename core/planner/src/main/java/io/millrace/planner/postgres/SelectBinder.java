@@ -341,19 +341,6 @@ final class SelectBinder implements ExpressionBinder.SelectList {
 
     /** In ORDER BY and DISTINCT ON, a name means a column of the result if there is one. */
     private Value resultValue(Expr expr, List<Field> columns, Scope scope) {
-        if (expr instanceof Expr.Operator collated
-                && collated.symbol().equals("collate")
-                && !namedItems(collated.children().get(0))
-                        .isEmpty()) { // PostgreSQL refuses this, but earlier releases did not
-            return Invalid.at(
-                    expr.at(),
-                    () -> binding.operators.apply(
-                            "collate",
-                            List.of(
-                                    resultValue(collated.children().get(0), columns, scope),
-                                    results(scope, "ORDER BY")
-                                            .bind(collated.children().get(1)))));
-        }
         List<Integer> found =
                 QueryBinder.positions(expr, columns.stream().map(Field::name).toList());
         return found.isEmpty()

@@ -134,11 +134,8 @@ final class ReplicaReads implements ReadPoints {
         }
         tables.stream()
                 .filter(table -> leaderOf(table.descriptor()) == null)
-                .forEach(
-                        table -> conditions.warn(
-                                List.of(
-                                        ReadRules.names(List.of(table))
-                                                + " may lack acknowledged events: its leader runs an earlier release, which a replica cannot ask.")));
+                .forEach(table -> conditions.warn(List.of(ReadRules.names(List.of(table))
+                        + " may lack acknowledged events: no project publishes it, so there is no leader to ask.")));
         return conditions;
     }
 
@@ -223,7 +220,7 @@ final class ReplicaReads implements ReadPoints {
         return all;
     }
 
-    /** Null if an earlier release writes the table. */
+    /** Null if no project publishes the table. */
     private @Nullable LeaderState leaderOf(TableDescriptor table) {
         String project = projects.get(table.name());
         return project == null ? null : leaders.of(project);

@@ -5,7 +5,6 @@ import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.Join;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
-import io.millrace.plan.spec.Input;
 import io.millrace.plan.spec.JoinSpec;
 import io.millrace.upgrade.plans.Lineage.Place;
 import java.util.ArrayList;
@@ -29,10 +28,6 @@ final class AnswersForNull {
                 .map(node -> node instanceof Join join ? answers.kept(join) : node)
                 .toList();
         return nodes.equals(plan.nodes()) ? plan : new Plan(plan.flinkVersion(), nodes);
-    }
-
-    private static boolean isNullable(Plan plan, Input input, int column) {
-        return plan.node(input.sourceId()).outputType().getTypeAt(column).isNullable();
     }
 
     private PlanNode kept(Join join) {

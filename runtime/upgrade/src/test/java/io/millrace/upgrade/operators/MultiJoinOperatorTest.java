@@ -7,11 +7,11 @@ import static io.millrace.testkit.TestRow.updateAfter;
 import static io.millrace.testkit.TestRow.updateBefore;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.operators.join.LongCondition;
 import io.millrace.data.NotNativeException;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.expression.Compiled;
 import io.millrace.expression.CompiledFilter;
+import io.millrace.operators.join.LongCondition;
 import io.millrace.plan.MultiJoin;
 import io.millrace.plan.MultiJoin.JoinAttribute;
 import io.millrace.plan.NodeHeader;

@@ -82,7 +82,6 @@ final class TableRoutes {
 
     /**
      * @param message what a reader should know about the state; null if the rows are the newest
-     * @param retainedRows always null, since tables keep all their rows; clients of earlier releases read it
      * @param includesEventsSinceMillis null if it includes events from the beginning
      */
     record TableView(
@@ -94,7 +93,7 @@ final class TableRoutes {
             List<String> primaryKey,
             boolean alert,
             List<String> order,
-            @Nullable Long retainedRows,
+
             long rows,
             long bytes,
             long changes,
@@ -127,7 +126,6 @@ final class TableRoutes {
                     TableQuery.all(described, 1).orders().stream()
                             .map(order -> order.term())
                             .toList(),
-                    null,
                     counts.rows(),
                     counts.bytes(),
                     counts.changes(),

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param pipelines those that would change, each after those that it reads
  */
 public record ChangePlan(List<Pipeline> pipelines, List<Access> access) {
-    public ChangePlan {
-        access = Objects.requireNonNullElse(access, List.of()); // a server of an earlier release tells none
-    }
 
     /**
      * Some users or roles gain or lose privileges.
