@@ -7,6 +7,7 @@ import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Jobs for Kubernetes that a build pipeline writes: each in a fresh checkout, without a server. They run on real clusters in application mode. */
 @Tag("slow")
+@Tag("extended")
 @Tag("cluster")
 class UnattendedJobTest {
     private static final String SQL = """
@@ -32,9 +34,10 @@ class UnattendedJobTest {
     private Path output;
 
     private String brokers;
+    private Path checkout;
 
     @Test
-    void aJobKeepsItsStateAndAnEditReplacesItOnlyOnRequest() throws Exception {
+    void aJobKeepsItsStateIsReplacedOnlyOnRequestAndComesBack() throws Exception {
         try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
                 FakeOperator operator = new FakeOperator(state, output)) {
             // The pods of this test do reach the loopback interface; 'deploy' refuses its usual spellings.
@@ -63,6 +66,21 @@ class UnattendedJobTest {
             sell("b", 40);
             DeployTest.awaitRow(brokers, "takings", "\"cents\":90");
             assertThat(takings().count("\"shop\":\"a\"")).isZero();
+
+            try (RunningFolder up = new RunningFolder(checkout, 1, "--broker", brokers)) {
+                up.awaitRows("takings", "b 90");
+                up.expire("sales");
+                try (CommandProcess back = CommandProcess.start(
+                        output, "deploy", checkout.resolve("till.sql").toString(), "--to", "here")) {
+                    RunningFolder.until(
+                            "deploy waits",
+                            () -> back.err().contains("}}'") || !back.process().isAlive());
+                    operator.patch(back.err());
+                    assertThat(back.await(Await.LIMIT)).as(back.err()).isZero();
+                }
+                sell("b", 11);
+                up.awaitRows("takings", "b 101");
+            }
         }
     }
 
@@ -75,7 +93,8 @@ class UnattendedJobTest {
     }
 
     private String write(int minimum, String... options) throws Exception {
-        String file = CommandRun.file(Files.createTempDirectory(state, "checkout"), "till.sql", SQL.formatted(minimum));
+        checkout = Files.createTempDirectory(state, "checkout");
+        String file = CommandRun.file(checkout, "till.sql", SQL.formatted(minimum));
         Path manifest = output.resolve("job.yaml");
         succeed(Stream.concat(
                         Stream.of(

@@ -204,7 +204,11 @@ final class StateMoves implements LocalStates {
     StateDownload openDownload(Deployment job, String attempt, String spoolSuffix, @Nullable TransferFolder attempts)
             throws IOException, InterruptedException {
         JobSpec spec = folder.spec(job);
-        JobPlan plan = spec.compile(job.start(), runtime.userClasses());
+        JobStart start;
+        try (KafkaJobLog keys = folder.openLog(job)) {
+            start = job.start().completedFrom(keys);
+        }
+        JobPlan plan = spec.compile(start, runtime.userClasses());
         KafkaJobLog log = folder.openLog(job);
         String topic = log.createExport(attempt); // this leaves no connection open
         Path spool = states.root().resolveSibling("returning-" + job.name() + spoolSuffix);
@@ -215,6 +219,6 @@ final class StateMoves implements LocalStates {
             }
         });
         return new StateDownload(
-                spec, job.start(), plan, route, new StateExport(plan, spool, shared), states, this::keepsState);
+                spec, start, plan, route, new StateExport(plan, spool, shared), states, this::keepsState);
     }
 }

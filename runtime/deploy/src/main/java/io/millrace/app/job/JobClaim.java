@@ -43,7 +43,7 @@ final class JobClaim {
                 }
                 log.claim(spec.name());
             }
-            return start.withRandomKeys(log.randomKeys(start.pipelines().keySet()));
+            return start.completedFrom(log);
         }
     }
 

@@ -152,8 +152,12 @@ public record JobStart(
         return new JobStart(run, 0, origins, null, claim);
     }
 
-    /** Completes a {@link #claiming} start. */
-    JobStart withRandomKeys(Map<String, String> keys) {
+    /** The start that the job runs with: for a {@link #claiming} one, with the keys in its log. */
+    public JobStart completedFrom(KafkaJobLog log) throws InterruptedException {
+        if (claim == null) {
+            return this;
+        }
+        Map<String, String> keys = log.randomKeys(pipelines.keySet());
         Map<String, Origin> origins = new TreeMap<>();
         pipelines.forEach((name, origin) -> origins.put(
                 name,

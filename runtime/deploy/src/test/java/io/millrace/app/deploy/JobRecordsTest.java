@@ -136,7 +136,10 @@ class JobRecordsTest {
         assertThat(spec.pipelines()).extracting(JobSpec.Pipeline::writers).containsExactly(4, 1);
         assertThat(new JobStart("r", 0, Map.of()).toOption())
                 .as("the jars of earlier releases refuse it")
-                .doesNotContain("imports");
+                .doesNotContain("imports", "claim");
+        assertThat(Json.mapper().readValue("""
+                {"run": "r", "importCount": 0, "pipelines": {}, "claim": {"topics": ["t"], "isAnew": true}}""", JobStart.class).claim())
+                .isEqualTo(new JobStart.Claim(List.of("t"), true));
     }
 
     @Test
