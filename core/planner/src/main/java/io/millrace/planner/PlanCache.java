@@ -7,10 +7,8 @@ import io.millrace.data.SecretOptions;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -68,16 +66,4 @@ final class PlanCache {
 
     /** What a file holds. */
     private record Entry(String key, PlannedScript script) {}
-
-    List<PlannedScript> withSql(String sql) {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name -> name.matches("\\p{XDigit}+\\.json"))
-                    .flatMap(name -> load(name.replace(".json", "")).stream())
-                    .filter(script -> sql.equals(script.sql()))
-                    .toList();
-        } catch (IOException | UncheckedIOException e) {
-            return List.of();
-        }
-    }
 }

@@ -117,11 +117,6 @@ public final class Planner {
                 .of(sql(script, files));
     }
 
-    /** The plans with this {@link PlannedScript#sql} that any release has left in the cache. */
-    public static List<PlannedScript> cachedPlans(String sql, PlannerOptions options) {
-        return options.cacheDirectory() == null ? List.of() : new PlanCache(options.cacheDirectory()).withSql(sql);
-    }
-
     /** The {@link PlannedScript#sql} that the plan of a script has, without planning it. */
     public static String sqlOf(Script script, PlannerOptions options) {
         return sql(withClientTypes(script), declarations(script.statements(), options.files()));

@@ -63,14 +63,6 @@ public record InputProgress(String lineage, long epoch, Map<String, Frontier> so
                 .allMatch(source -> tables.stream().anyMatch(table -> Graph.isKeyOfSource(source.getKey(), table)));
     }
 
-    /** By how many positions the steps have advanced. */
-    public long positionsInSteps() {
-        return steps.stream()
-                .flatMap(step -> step.ranges().values().stream().flatMap(List::stream))
-                .mapToLong(range -> range.to() - range.from())
-                .sum();
-    }
-
     /** Whether every recorded epoch has arrived. */
     public boolean hasDeliveredAll() {
         return steps.isEmpty() || steps.get(steps.size() - 1).epoch() <= arrived;

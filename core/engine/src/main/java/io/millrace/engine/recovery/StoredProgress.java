@@ -89,17 +89,6 @@ public final class StoredProgress {
     }
 
     /**
-     * The same for a pipeline that has stopped. After a clean stop, which ends with a snapshot, there are no later steps.
-     *
-     * @throws MillraceException if the pipeline runs, or its state is damaged
-     */
-    public static InputProgress readStopped(Path path, String pipeline) throws IOException {
-        try (StateFolder folder = StateFolder.open(path, pipeline)) {
-            return read(folder, folder.newestSnapshot());
-        }
-    }
-
-    /**
      * By split, the first position that a recovery may read again: that of the oldest valid snapshot. The pipeline may be running.
      *
      * @param idleSinceMillis a state whose last epoch is in a snapshot from before this time replays nothing
