@@ -134,6 +134,40 @@ class UpgradeTest {
         }
     }
 
+    /** The migrations are skipped, as if none could rewrite the plan of {@code largest_sale}. So the job needs its corrections. */
+    @Test
+    @Tag("extended")
+    @Tag("cluster")
+    void anAcceptedPlanOf58da9967RunsInAJobAndComesBack() throws Exception {
+        unzip("project-58da9967.zip", folder);
+        new ProjectFormat(folder.resolve(".millrace/broker/format")).write(ProjectFormat.CURRENT);
+        Path clients = folder.resolve("clients.sql");
+        try (FlinkProcesses flink = FlinkProcesses.start(draft);
+                RunningFolder up = new RunningFolder(folder, PIPELINES_OF_58DA9967)) {
+            aViewWithAnotherPlanWaitsUntilItIsAccepted(up);
+            assertThat(new PipelineStates(folder.resolve(".millrace/broker/pipelines"), "")
+                            .folderOf("largest_sale")
+                            .orElseThrow()
+                            .resolve("plan.json"))
+                    .content()
+                    .doesNotContain(SinkMarker.FINAL_PLAN.key());
+
+            command("apply", "expired_units", "--rebuild");
+            RunningFolder.until(
+                    "it is healthy",
+                    () -> up.get("/health").path("status").asText().equals("ok"));
+            CommandRun.succeed("deploy", clients.toString(), "--to", flink.place());
+            up.post("/api/topics/sale", Map.of("client", 3, "units", 7));
+            RunningFolder.until(
+                    "the job has it",
+                    () -> up.text("/api/pipelines/largest_sale").contains("Runs on the Flink cluster"));
+            CommandRun.succeed("deploy", clients.toString(), "--to", "here");
+
+            up.post("/api/topics/sale", Map.of("client", 1, "units", 1));
+            up.awaitRows("largest_sale", "1 3", "2 10", "3 7");
+        }
+    }
+
     @Test
     @Tag("gate")
     @Tag("programs")
