@@ -8,7 +8,6 @@ import io.millrace.plan.Rank;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.WorkingTable;
 import io.millrace.plan.expression.Call;
-import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.AggregateCall;
@@ -22,7 +21,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.flink.table.connector.ChangelogMode;
@@ -122,12 +120,5 @@ public final class CanonicalText {
             }
         }
         return parts.getClass().getSimpleName() + texts;
-    }
-
-    /** The tests that a condition requires, in no order. */
-    public Set<String> ofConjuncts(Expression condition) {
-        return CanonicalCalls.conjuncts(condition).stream()
-                .map(this::of)
-                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

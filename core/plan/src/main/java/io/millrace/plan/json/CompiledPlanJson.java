@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -97,42 +96,6 @@ public final class CompiledPlanJson {
                 "edges",
                 edge -> !ids.contains(edge.path("source").asInt())
                         || !ids.contains(edge.path("target").asInt()));
-    }
-
-    /** Makes a node a table of its type without rows and inputs. */
-    public void replaceByEmptyTable(ObjectNode node) {
-        remove("edges", edge -> edge.path("target").asInt() == id(node));
-        node.retain("id", "outputType", "description").put("type", "stream-exec-values_1");
-        node.putArray("tuples");
-        node.putArray("inputProperties");
-    }
-
-    /**
-     * Adds a node that reads another one, and has its type.
-     *
-     * @param readers the ids of those readers of the input that read the new node instead
-     */
-    public ObjectNode insertAfter(ObjectNode input, IntPredicate readers, String type, String description) {
-        List<ObjectNode> nodes = nodes();
-        int id = nodes.stream().mapToInt(CompiledPlanJson::id).max().orElseThrow() + 1;
-        List<ObjectNode> moved = objects(plan.path("edges")).stream()
-                .filter(edge -> edge.path("source").asInt() == id(input)
-                        && readers.test(edge.path("target").asInt()))
-                .toList();
-        plan.withArrayProperty("edges").add(moved.get(0).deepCopy().put("target", id));
-        moved.forEach(edge -> edge.put("source", id));
-        ObjectNode node = plan.withArrayProperty("nodes")
-                .insertObject(nodes.indexOf(input) + 1)
-                .put("id", id)
-                .put("type", type)
-                .put("description", description);
-        node.putArray("inputProperties")
-                .addObject()
-                .put("damBehavior", "PIPELINED")
-                .put("priority", 0)
-                .putObject("requiredDistribution")
-                .put("type", "UNKNOWN");
-        return node.set("outputType", input.get("outputType"));
     }
 
     private void remove(String list, Predicate<JsonNode> unwanted) {

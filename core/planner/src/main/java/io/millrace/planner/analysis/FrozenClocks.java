@@ -8,7 +8,6 @@ import io.millrace.plan.IntervalJoin;
 import io.millrace.plan.Join;
 import io.millrace.plan.LookupJoin;
 import io.millrace.plan.Match;
-import io.millrace.plan.MultiJoin;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.TableSourceScan;
@@ -138,9 +137,6 @@ public final class FrozenClocks {
             return Stream.ofNullable(correlate.condition());
         } else if (node instanceof LookupJoin join) {
             return Stream.of(join.preFilterCondition(), join.joinCondition(), join.filter())
-                    .filter(Objects::nonNull);
-        } else if (node instanceof MultiJoin join) {
-            return Stream.concat(join.joinConditions().stream(), Stream.ofNullable(join.condition()))
                     .filter(Objects::nonNull);
         }
         return Optional.ofNullable(joinOf(node)).map(join -> join.nonEquiCondition()).stream();

@@ -4,7 +4,6 @@ import io.millrace.plan.Deduplicate;
 import io.millrace.plan.GlobalGroupAggregate;
 import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.Join;
-import io.millrace.plan.MultiJoin;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Rank;
@@ -95,7 +94,7 @@ public final class PlanWarnings {
     }
 
     private Optional<SqlWarning> unboundedState(PlanNode node, QueryText text) {
-        if (node instanceof Join || node instanceof MultiJoin) {
+        if (node instanceof Join) {
             List<String> keys = node instanceof Join join
                     ? inputNames(plan, node, join.join().leftKeys())
                     : List.of();

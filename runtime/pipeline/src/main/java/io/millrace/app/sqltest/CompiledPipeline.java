@@ -21,7 +21,6 @@ import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.operators.lateral.ColumnPredictOperator;
-import io.millrace.plan.DeltaJoin;
 import io.millrace.plan.LookupJoin;
 import io.millrace.plan.ModelPredict;
 import io.millrace.plan.PlanNode;
@@ -91,8 +90,8 @@ final class CompiledPipeline {
             planNodes.put(each.node().id(), each.node());
             if (!each.isNative()) {
                 throw untestable("Millrace does not support " + each.reason());
-            } else if (each.node() instanceof VectorSearch || each.node() instanceof DeltaJoin) {
-                throw untestable("a test cannot replace the table of a vector search or a delta join");
+            } else if (each.node() instanceof VectorSearch) {
+                throw untestable("a test cannot replace the table of a vector search");
             }
         }
         if (planNodes.values().stream().filter(LookupJoin.class::isInstance).count() != lookups) {
