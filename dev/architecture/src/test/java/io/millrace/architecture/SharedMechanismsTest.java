@@ -110,7 +110,7 @@ class SharedMechanismsTest {
                         }))
                 .containsOnly("KafkaClients");
         assertThat(callers("org.apache.kafka.clients.NetworkClient", CONSTRUCTOR))
-                .containsOnly("FetchClient");
+                .isEmpty();
     }
 
     /** Otherwise a new writer would fail after a quiet week, when the broker has forgotten its id. */
@@ -149,8 +149,7 @@ class SharedMechanismsTest {
                         "SegmentRoller",
                         "ShareIsolation",
                         "TransactionDrain",
-                        "ProduceClient", // puts record batches into a request
-                        "FetchClient"); // takes the record batches out of a response
+                        "ProduceClient"); // puts record batches into a request
     }
 
     @Test

@@ -142,20 +142,8 @@ public final class RecordBatches {
         return events;
     }
 
-    /** The length of the first batches that together have at least so many bytes, or of all if no complete batch follows those. */
-    public static int lengthOfFirst(ByteBuffer batches, int minBytes) {
-        int end = 0;
-        while (isComplete(batches, end)) {
-            if (end >= minBytes) {
-                return end;
-            }
-            end += length(batches, end);
-        }
-        return batches.limit();
-    }
-
     /** The offset after the last complete batch by its header, whose checksum is not verified; -1 if there is no such batch. */
-    public static long endOffset(ByteBuffer batches) {
+    private static long endOffset(ByteBuffer batches) {
         long end = -1;
         for (int start = 0; isComplete(batches, start); start += length(batches, start)) {
             end = batches.getLong(start) + batches.getInt(start + LAST_OFFSET_DELTA) + 1;

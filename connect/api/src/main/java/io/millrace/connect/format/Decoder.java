@@ -34,11 +34,6 @@ public interface Decoder {
         return this;
     }
 
-    /** Whether neither the rows nor later calls read the bytes of an event after {@link #decode}, so that the caller may overwrite them. */
-    default boolean copiesValues() {
-        return false;
-    }
-
     /** What decoding waits for outside, and since when, for people; null while it waits for nothing. From any thread. */
     default @Nullable String waitingFor() {
         return null;

@@ -161,15 +161,6 @@ final class ClientProperties {
                         && !name.equals(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG));
     }
 
-    /** Whether there is a setting that only Kafka's consumer follows, and a {@link BatchReader} does not. */
-    boolean needsConsumer() {
-        return hasInterceptors()
-                || given.containsKey(ConsumerConfig.CLIENT_RACK_CONFIG)
-                || given.containsKey(ConsumerConfig.MAX_POLL_RECORDS_CONFIG)
-                || given.containsKey(ConsumerConfig.METRIC_REPORTER_CLASSES_CONFIG)
-                || Boolean.parseBoolean(given.get(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG));
-    }
-
     /** Whether the user's code sees, and may change, the events of this table. */
     boolean hasInterceptors() {
         return given.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);

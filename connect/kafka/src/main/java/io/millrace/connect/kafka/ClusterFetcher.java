@@ -96,7 +96,7 @@ final class ClusterFetcher implements PolledFetcher {
     private Fetcher own() {
         Fetcher opened = own;
         if (opened == null) {
-            opened = new RemoteFetcher(properties, ConsumerProfile.SOURCE);
+            opened = new ConsumerFetcher(properties.clients(), ConsumerProfile.SOURCE);
             own = opened;
         }
         return opened;
@@ -216,13 +216,6 @@ final class ClusterFetcher implements PolledFetcher {
             assigned.forEach((name, each) -> each.subscribe(name));
         }
         return events;
-    }
-
-    @Override
-    public void release() {
-        if (isAlone) {
-            own().release();
-        }
     }
 
     @Override

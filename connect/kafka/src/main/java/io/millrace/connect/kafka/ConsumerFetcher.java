@@ -67,7 +67,7 @@ final class ConsumerFetcher implements Fetcher {
         return events;
     }
 
-    /** The number of fetches that were answered. */
+    /** The number of fetches that were answered. A poll returns nothing both when there are no events and when there is no broker. */
     long answers() {
         if (fetches == null) {
             fetches = consumer.metrics().values().stream()

@@ -268,11 +268,6 @@ final class EventDecoder {
         }
     }
 
-    /** See {@link Decoder#copiesValues}. Metadata and dead letters are always copies. */
-    boolean copiesValues() {
-        return valueDecoder.copiesValues() && (keyDecoder == null || keyDecoder.copiesValues());
-    }
-
     /** What decoding waits for; null while it waits for nothing. From any thread. */
     @Nullable
     String waitingFor() {

@@ -42,9 +42,6 @@ interface Fetcher extends AutoCloseable {
     /** Has no entry for a partition without events. It also returns early if only a position has moved. */
     Map<TopicPartition, Events> poll(Duration timeout);
 
-    /** Declares that nothing uses the events of the last poll or their arrays any more, so that later polls may overwrite them. It is optional. */
-    default void release() {}
-
     long position(TopicPartition partition, Duration timeout);
 
     /** As of the last poll. */

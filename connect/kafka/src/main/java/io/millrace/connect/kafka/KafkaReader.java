@@ -4,7 +4,6 @@ import io.millrace.data.BatchBuilder;
 import io.millrace.dataflow.PolledReader;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SplitOutput;
-import io.millrace.kafka.ConsumerProfile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,10 +109,7 @@ final class KafkaReader implements PolledReader {
 
     @Override
     public void run(SplitOutput output) throws InterruptedException {
-        ClientProperties properties = source.scan().properties();
-        Fetcher own = Fetcher.isLocal(properties)
-                ? source.openFetcher(retries)
-                : new RemoteFetcher(properties, ConsumerProfile.SOURCE);
+        Fetcher own = source.openFetcher(retries);
         consumer = own;
         try (Session session = new Session(own, output, null)) {
             begin(session);
@@ -291,10 +287,6 @@ final class KafkaReader implements PolledReader {
                         : decode(own, events, output, session.decoder, session.builder),
                 hasBacklog,
                 output);
-        // A leader's events stay in the shared tail.
-        if (role != SharedTail.Role.LEADER && session.decoder.copiesValues() && !isAnyHoldingEvents()) {
-            own.release();
-        }
         finishEnded(own, output);
         initialEnds.afterPoll(own, splits);
         updateLag(own, System.nanoTime());
@@ -427,15 +419,6 @@ final class KafkaReader implements PolledReader {
         } catch (TimeoutException e) {
             return -1;
         }
-    }
-
-    private boolean isAnyHoldingEvents() {
-        for (PartitionSplit split : splits.values()) {
-            if (split.holdsEvents()) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private boolean isAnyDue() {

@@ -216,11 +216,6 @@ final class PartitionSplit {
         }
     }
 
-    /** Whether it has fetched events that it has yet to decode. */
-    boolean holdsEvents() {
-        return !waiting.isEmpty();
-    }
-
     /** Whether so much waits for the followed process that no more is to be fetched. */
     boolean isFarAhead() {
         return isLevel && waiting.size() >= Limits.BATCH_ROWS;

@@ -117,7 +117,7 @@ final class SharedConsumer {
 
     private void run() {
         try {
-            RemoteFetcher consumer = new RemoteFetcher(properties, ConsumerProfile.SOURCE);
+            ConsumerFetcher consumer = new ConsumerFetcher(properties.clients(), ConsumerProfile.SOURCE);
             try {
                 fetch(consumer);
             } finally {
@@ -140,7 +140,7 @@ final class SharedConsumer {
         }
     }
 
-    private void fetch(RemoteFetcher consumer) {
+    private void fetch(ConsumerFetcher consumer) {
         long lastFetches = 0;
         long reviewedNanos = System.nanoTime();
         long answeredNanos = reviewedNanos;

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares the reading of the embedded broker's log in the process, and of fetched record batches, with Kafka's consumer. */
+/** Compares the reading of the embedded broker's log in the process with Kafka's consumer. */
 @Tag("slow")
 @Tag("smoke")
 class LogFetcherTest {
@@ -141,24 +141,18 @@ class LogFetcherTest {
     private static void assertSameEvents(TopicPartition partition, long start, long end, Random random) {
         for (String isolation : List.of("read_committed", "read_uncommitted")) {
             try (Fetcher local = local(isolation);
-                    RemoteFetcher batches = batches(isolation);
                     Fetcher remote = remote(isolation)) {
                 assertThat(local.beginningOffsets(Set.of(partition), Await.LIMIT))
                         .containsEntry(partition, start);
                 assertThat(local.endOffsets(Set.of(partition), Await.LIMIT))
                         .isEqualTo(remote.endOffsets(Set.of(partition), Await.LIMIT));
-                assertThat(read(local, partition, start))
-                        .isNotEmpty()
-                        .isEqualTo(read(remote, partition, start))
-                        .isEqualTo(read(batches, partition, start));
+                assertThat(read(local, partition, start)).isNotEmpty().isEqualTo(read(remote, partition, start));
                 for (int trial = 0; trial < 8; trial++) {
                     long from = random.nextLong(start, end);
                     assertThat(read(local, partition, from))
                             .as("%s from %d, %s", partition, from, isolation)
-                            .isEqualTo(read(remote, partition, from))
-                            .isEqualTo(read(batches, partition, from));
+                            .isEqualTo(read(remote, partition, from));
                 }
-                assertThat(batches.usesConsumer()).isFalse();
             }
             KafkaClients own = clients.with("isolation.level", isolation);
             assertThat(own.localLog()).isPresent();
@@ -271,18 +265,13 @@ class LogFetcherTest {
             }
         }
         try (Fetcher local = local("read_committed");
-                RemoteFetcher batches = batches("read_committed");
                 Fetcher remote = remote("read_committed")) {
             seek(local, partition, 0);
             assertThat(local.poll(Await.LIMIT)
                             .getOrDefault(partition, Events.NONE)
                             .size())
                     .isBetween(1, 39);
-            assertThat(read(local, partition, 0))
-                    .hasSize(40)
-                    .isEqualTo(read(remote, partition, 0))
-                    .isEqualTo(read(batches, partition, 0));
-            assertThat(batches.usesConsumer()).isFalse();
+            assertThat(read(local, partition, 0)).hasSize(40).isEqualTo(read(remote, partition, 0));
         }
     }
 
@@ -315,9 +304,8 @@ class LogFetcherTest {
         KafkaFixture.sendValues(broker, partition.topic(), "a", "b", "c");
         deleteBefore(partition, 2);
         try (Fetcher local = local("read_committed");
-                RemoteFetcher batches = batches("read_committed");
                 Fetcher remote = remote("read_committed")) {
-            for (Fetcher fetcher : List.of(local, batches, remote)) {
+            for (Fetcher fetcher : List.of(local, remote)) {
                 for (long offset : List.of(1L, 4L)) {
                     seek(fetcher, partition, offset);
                     assertThatThrownBy(() -> fetcher.poll(Await.LIMIT))
@@ -427,18 +415,6 @@ class LogFetcherTest {
 
     private static Fetcher remote(String isolation) {
         return new ConsumerFetcher(clients.with("isolation.level", isolation), ConsumerProfile.SCAN);
-    }
-
-    /** Its fetches end within batches and transactions. */
-    private static RemoteFetcher batches(String isolation) {
-        Map<String, String> given = Map.of(
-                "bootstrap.servers",
-                broker.bootstrapServers(),
-                "isolation.level",
-                isolation,
-                "max.partition.fetch.bytes",
-                "30000");
-        return new RemoteFetcher(ClientProperties.of(given, "test"), ConsumerProfile.SCAN);
     }
 
     private static long end(TopicPartition partition, String isolation) {

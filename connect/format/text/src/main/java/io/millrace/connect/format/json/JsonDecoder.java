@@ -100,11 +100,6 @@ final class JsonDecoder implements Decoder {
         }
     }
 
-    @Override
-    public boolean copiesValues() {
-        return true;
-    }
-
     private void decodeEvent(BatchBuilder into, RowEnd rowEnd) throws DecodeException {
         switch (cursor.peek()) {
             case '{' -> decodeRow(into, rowEnd);

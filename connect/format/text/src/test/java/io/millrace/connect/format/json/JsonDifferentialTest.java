@@ -200,7 +200,7 @@ class JsonDifferentialTest {
                 }
                 return REFUSED;
             }
-            Arrays.fill(padded, (byte) '#'); // see Decoder.copiesValues
+            Arrays.fill(padded, (byte) '#'); // no value may share the event's array
             return builder.isEmpty() ? "[]" : RowText.of(builder.build(), type).toString();
         }
 
