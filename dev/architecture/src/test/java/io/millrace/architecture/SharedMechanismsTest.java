@@ -46,9 +46,7 @@ class SharedMechanismsTest {
         assertThat(callers(call -> call.getTargetOwner().getSimpleName().equals("ObjectMapper")
                         && call.getName().matches("configure|enable|disable|set[A-Z].*|register.*|addMixIn")))
                 .as("classes that reconfigure a mapper")
-                .containsOnly(
-                        "ExactJson", // its own copy
-                        "PlanJson"); // the mapper inside Flink's planner
+                .containsOnly("ExactJson"); // its own copy
     }
 
     @Test
@@ -96,7 +94,7 @@ class SharedMechanismsTest {
 
     @Test
     void digestsComeFromCommonsCodec() {
-        assertThat(callers("java.security.MessageDigest", "getInstance")).containsOnly("BinaryKernels", "Storage");
+        assertThat(callers("java.security.MessageDigest", "getInstance")).isEmpty();
     }
 
     @Test
@@ -169,8 +167,7 @@ class SharedMechanismsTest {
                 .containsOnly(
                         "TableTraits",
                         "PlannedTable", // served tables are a concept of the planner
-                        "ContractNotes", // names the connector in a message
-                        "UnreachableTables"); // names the connector in a message
+                        "ContractNotes"); // names the connector in a message
         assertThat(Product.sourcesMatching("\"connector\"", "runtime", "app"))
                 .containsOnly(
                         "CatalogOutline", // shows the option on the page, for SQL that may have no plan

@@ -4,10 +4,9 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
+import org.apache.commons.codec.digest.DigestUtils;
 
 /** Functions of {@code bytea}. Text is UTF-8. */
 public final class BinaryKernels {
@@ -50,11 +49,7 @@ public final class BinaryKernels {
     }
 
     public static byte[] digest(byte[] bytes, String algorithm) {
-        try {
-            return MessageDigest.getInstance(algorithm).digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalArgumentException(algorithm, e);
-        }
+        return DigestUtils.getDigest(algorithm).digest(bytes);
     }
 
     public static String md5(byte[] bytes) {

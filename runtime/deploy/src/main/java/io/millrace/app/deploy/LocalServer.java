@@ -75,7 +75,7 @@ record LocalServer(
                 .orElse(Files.isDirectory(besideBroker) ? besideBroker : marks.resolve("pipelines"));
     }
 
-    /** Whether a process runs the project that acknowledges deployments; those of earlier releases do not. */
+    /** Whether a process runs the project, and acknowledges deployments. */
     static boolean acknowledges(Path project) {
         return running(project).isPresent();
     }

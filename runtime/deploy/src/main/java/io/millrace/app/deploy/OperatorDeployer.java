@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -204,7 +203,8 @@ public final class OperatorDeployer {
         String run = UUID.nameUUIDFromBytes(Json.mapper().writeValueAsBytes(identity))
                 .toString();
         String jar = Deployments.jarName(written.name(), run);
-        Files.move(folder.jar(written.jar()), folder.jar(jar), StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.writeOwnerOnly(folder.jar(jar), out -> Files.copy(folder.jar(written.jar()), out));
+        folder.removeJars(written.name(), jar);
         JobStart start = JobStart.claiming(
                 run,
                 spec.allNames(),
