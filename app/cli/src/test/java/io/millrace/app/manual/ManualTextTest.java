@@ -126,10 +126,13 @@ class ManualTextTest {
         Set<String> allOptions = options(root);
         List<String> unknown = new ArrayList<>();
         for (Page page : pages) {
+            if (page.name().equals("docs/benchmarks.md")) {
+                continue; // dev/bench has its commands, and checks the page
+            }
             for (String span : page.spans()) {
                 List<String> words = List.of(span.split(" +", -1));
                 Set<String> known = allOptions;
-                if (span.matches("(\\./)?millrace [a-z].*")) {
+                if (span.matches("(\\./)?millrace (?!bench\\b)[a-z].*")) {
                     CommandLine command = root.getSubcommands().get(words.get(1));
                     if (command == null) {
                         unknown.add(page.name() + ": " + span);
