@@ -87,7 +87,7 @@ final class FieldWriter {
                 into.putVarint(scratch.size());
                 into.put(scratch.bytes(), 0, scratch.size());
             }
-            case GROUP -> throw new IllegalStateException("groups are left to Flink");
+            case GROUP -> throw new IllegalStateException("groups are refused earlier");
         }
     }
 

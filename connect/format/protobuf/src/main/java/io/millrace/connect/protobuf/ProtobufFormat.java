@@ -19,7 +19,7 @@ public final class ProtobufFormat implements BinaryEventFormat {
     @Override
     public Supplier<Decoder> decoders(TableOptions options, DecoderRequest request) {
         ProtobufOptions read = ProtobufOptions.read(options);
-        new ProtobufDecoder(request, read); // refuses what is left to Flink
+        new ProtobufDecoder(request, read); // refuses what cannot be read
         return () -> new ProtobufDecoder(request, read);
     }
 
