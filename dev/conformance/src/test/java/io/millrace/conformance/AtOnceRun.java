@@ -55,7 +55,7 @@ final class AtOnceRun {
             after.forEach(this::append);
             endInput();
         }
-        try (NativePipeline pipeline = NativePipeline.start(program.id(), graph, settings)) {
+        try (NativePipeline pipeline = NativePipeline.start(program.id(), SteppedDataflow.periodic(graph), settings)) {
             Driver driver = new Driver(pipeline);
             if (!isOnePortion) {
                 driver.feed(before);

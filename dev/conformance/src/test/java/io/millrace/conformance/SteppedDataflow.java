@@ -59,12 +59,15 @@ public final class SteppedDataflow implements AutoCloseable {
     /** @param isOnEvent whether watermarks advance as the plan says */
     SteppedDataflow(String name, Graph graph, int workers, boolean isOnEvent) {
         this.name = name;
-        this.graph = isOnEvent
-                ? graph
-                : graph.withNodes(
-                        graph.nodes().stream().map(SteppedDataflow::periodic).toList());
+        this.graph = isOnEvent ? graph : periodic(graph);
         this.workers = workers;
         this.dataflow = newDataflow();
+    }
+
+    /** The same graph with one watermark in each epoch. */
+    static Graph periodic(Graph graph) {
+        return graph.withNodes(
+                graph.nodes().stream().map(SteppedDataflow::periodic).toList());
     }
 
     private static GraphNode periodic(GraphNode node) {
