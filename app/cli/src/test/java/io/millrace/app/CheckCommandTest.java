@@ -121,6 +121,16 @@ class CheckCommandTest {
     }
 
     @Test
+    void aJobRefusesAWatermarkAfterEachEvent() throws IOException {
+        project.with("a.sql", """
+                CREATE TABLE e (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH (KAFKA, 'scan.watermark.emit.strategy' = 'on-event');
+                CREATE MATERIALIZED VIEW n AS SELECT COUNT(*) AS n FROM TUMBLE(TABLE e, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end;""");
+        assertThat(project.run("check").exitCode()).isZero();
+        assertThat(project.run("check", "--for", "flink").out())
+                .contains("a.sql:2:1: error: A job on a cluster does not support", "'on-event'");
+    }
+
+    @Test
     void findsAnUnknownTypeInAnEditableTableThatNothingReads() throws IOException {
         CommandRun run = project.with("a.sql", "CREATE TABLE names (id BIGINT PRIMARY KEY, name NOSUCHTYPE);")
                 .run("check");

@@ -49,7 +49,8 @@ final class CheckCommand extends OfflineCommand {
     @Option(
             names = "--for",
             paramLabel = "TARGET",
-            description = "flink: also warn of tables that a cluster on other machines cannot reach.")
+            description =
+                    "flink: also print what millrace deploy would refuse, and warn of tables that other machines cannot reach.")
     private @Nullable String target;
 
     @Option(
@@ -95,7 +96,7 @@ final class CheckCommand extends OfflineCommand {
         OfflineProject project = comparison == null ? opened.project() : comparison.migrated(opened.project());
         List<Diagnostic> found = new ArrayList<>(project.check());
         if (target != null && found.stream().noneMatch(Diagnostic::isError)) {
-            found.addAll(project.checkPlans((plan, position) -> ClusterCheck.of(plan, position, runtime.traits())));
+            found.addAll(project.checkPlans((plan, position) -> ClusterCheck.of(plan, position, runtime)));
         }
         TestSuite tests = new TestSuite(invocation.workspace(), options.folder(), opened.variables(), "");
         if (!tests.isEmpty() && found.stream().noneMatch(Diagnostic::isError)) {

@@ -6,7 +6,6 @@ import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.Source;
-import io.millrace.engine.graph.EventWatermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.Frontier;
@@ -55,7 +54,7 @@ public final class JobPlan {
         this.firstStages = new int[pipelines.size()];
         for (int reader = 0; reader < pipelines.size(); reader++) {
             graphs.add(pipelines.get(reader).compiler().apply(new TemplateConnectors(connectors)));
-            EventWatermarks.refuseInJob(graph(reader));
+
             for (GraphNode.SourceNode source : graph(reader).sources()) {
                 link(reader, source);
             }

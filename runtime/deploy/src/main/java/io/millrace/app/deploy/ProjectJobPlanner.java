@@ -129,7 +129,6 @@ final class ProjectJobPlanner implements JobPlanner {
                     "Name a file with a materialized view or an INSERT.",
                     null);
         }
-        scripts.forEach(runtime::check);
         String broker = project.bootstrapServers();
         if (UnreachableTables.isOutOfReach(broker, hosts.get())
                 && scripts.stream().noneMatch(script -> runtime.brokers(script).contains(broker))) {
@@ -143,6 +142,7 @@ final class ProjectJobPlanner implements JobPlanner {
 
     @Override
     public void check(Map<String, PlannedScript> scripts, List<String> hosts) {
+        scripts.values().forEach(runtime::checkForJob);
         List<String> between = pipelines().between(scripts.keySet());
         if (!between.isEmpty()) {
             throw new MillraceException(

@@ -6,6 +6,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.change.StateMapping;
+import io.millrace.engine.graph.EventWatermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.graph.SourceRenaming;
@@ -127,6 +128,14 @@ public final class PipelineRuntime implements AutoCloseable {
 
     public List<NodeCoverage> coverage(PlannedScript script) {
         return starter.coverage(script);
+    }
+
+    /** Fails for what runs here, but not in a job on a cluster. */
+    public void checkForJob(PlannedScript script) {
+        check(script);
+        try (Graph graph = link(script)) {
+            EventWatermarks.refuseInJob(graph);
+        }
     }
 
     /** See {@link PipelineStarter#costs}. */
