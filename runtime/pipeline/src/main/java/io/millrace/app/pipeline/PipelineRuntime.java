@@ -133,9 +133,9 @@ public final class PipelineRuntime implements AutoCloseable {
     /** Fails for what runs here, but not in a job on a cluster. */
     public void checkForJob(PlannedScript script) {
         check(script);
-        try (Graph graph = link(script)) {
-            EventWatermarks.refuseInJob(graph);
-        }
+        Graph graph = link(script);
+        graph.close();
+        EventWatermarks.refuseInJob(graph);
     }
 
     /** See {@link PipelineStarter#costs}. */
