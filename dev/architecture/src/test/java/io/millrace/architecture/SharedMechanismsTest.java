@@ -176,7 +176,6 @@ class SharedMechanismsTest {
                         "FeedPasswords", // looks up any connector
                         "ForeignServer", // looks up any connector of a server
                         "MovedTables", // identifies a served table by its topic
-                        "StoredSink", // compares two tables, whatever their connector
                         "TableStatement"); // prints a CREATE TABLE for a topic
     }
 

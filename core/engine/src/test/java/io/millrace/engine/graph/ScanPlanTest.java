@@ -137,6 +137,6 @@ class ScanPlanTest {
         assertThat(plan.request().limit()).isEqualTo(3);
         assertThatThrownBy(() -> ScanPlan.of(scan(output, new Ability.SourceWatermark(true, null)), allOf(output)))
                 .isInstanceOf(NotNativeException.class)
-                .hasMessageContaining("SourceWatermark");
+                .hasMessageContaining("SOURCE_WATERMARK()");
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.millrace.access.Rights;
 import io.millrace.access.Role;
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.FileTrees;
 import java.io.ByteArrayOutputStream;
@@ -45,6 +46,7 @@ class BackupRepositoryTest {
         byte[] events = new byte[5 << 20];
         new Random(1).nextBytes(events);
         AtomicFile.write(segment, events);
+        project.format().write(ProjectFormat.CURRENT);
         for (String name : List.of(
                 "a.sql",
                 ".git/config",
@@ -87,6 +89,7 @@ class BackupRepositoryTest {
                         "a.sql",
                         ".millrace/secure/users.json",
                         ".millrace/broker/identity",
+                        ".millrace/broker/format",
                         ".millrace/broker/kafka/orders-0/00000000000000000000.log",
                         ".millrace/broker/pipelines/a/1f/snapshot-1",
                         ".millrace/broker/pipelines/a/delivered/t");
