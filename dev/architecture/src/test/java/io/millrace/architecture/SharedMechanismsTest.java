@@ -173,6 +173,7 @@ class SharedMechanismsTest {
                         "CatalogOutline", // shows the option on the page, for SQL that may have no plan
                         "ClusterJar", // looks up any connector's factory
                         "DeclaredReceivers", // looks up any connector, before the table is planned
+                        "Deployment", // stores the option
                         "FeedPasswords", // looks up any connector
                         "ForeignServer", // looks up any connector of a server
                         "MovedTables", // identifies a served table by its topic
