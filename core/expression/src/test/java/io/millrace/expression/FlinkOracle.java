@@ -5,6 +5,7 @@ import io.millrace.data.BatchBuilder;
 import io.millrace.plan.Calc;
 import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
+import io.millrace.planner.NativePlanner;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.configuration.Configuration;
@@ -95,8 +96,16 @@ final class FlinkOracle {
                 TableDescriptor.forConnector("blackhole")
                         .schema(Schema.newBuilder().fromRowDataType(type).build())
                         .build());
+        // Flink cannot write a plan that has a VARIANT.
         Plan plan = PlanReader.read(
-                tables.compilePlanSql("INSERT INTO " + sink + " " + select).asJsonString());
+                list.contains("PARSE_JSON")
+                        ? NativePlanner.plan(
+                                tables,
+                                tables.createStatementSet().addInsertSql("INSERT INTO " + sink + " " + select),
+                                table -> false,
+                                (name, stage) -> {})
+                        : tables.compilePlanSql("INSERT INTO " + sink + " " + select)
+                                .asJsonString());
         return (Calc) plan.nodes().stream()
                 .filter(Calc.class::isInstance)
                 .findFirst()

@@ -284,7 +284,9 @@ class PageTest {
 
     @Test
     void aFirstLoadShowsItsProgressAndIsNoProblem() throws Exception {
+        server.close(); // its last sample has another pipeline, which the page would ask for
         statuses = new LargeProject()::loading;
+        server = startServer(0);
         browser.open(server.url() + "/");
         shows("4 of 4 pipelines", "#glance-behind");
         assertThat(texts("#glance-behind li > *"))

@@ -561,7 +561,7 @@ class ServeApiTest {
                 () -> !api.get("/api/pipelines").json().get("pipelines").isEmpty());
         JsonNode pipeline = api.get("/api/pipelines/retail").json();
         assertThat(pipeline.get("engine").asText()).isEqualTo("native");
-        assertThat(pipeline.at("/nodes/0/native").asBoolean()).isTrue();
+        assertThat(pipeline.at("/nodes/0/kind").asText()).isEqualTo("source");
         assertThat(pipeline.get("history").isArray()).isTrue();
         assertThat(api.get("/api/pipelines/retial").json().at("/error/hint").asText())
                 .contains("'retail'");
