@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.LongUnaryOperator;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.table.data.DecimalData;
@@ -35,6 +36,7 @@ final class RandomFields {
     private static final int DEFAULT_LENGTH = 100;
 
     private static final int DEFAULT_ELEMENTS = 3;
+    private static final long MILLIS_PER_DAY = Duration.ofDays(1).toMillis();
     private static final int LARGEST_MONTHS = 120_000;
     private static final int LARGEST_MULTIPLICITY = 10;
 
@@ -86,6 +88,8 @@ final class RandomFields {
             case BINARY -> bytes(((BinaryType) type).getLength(), false);
             case VARBINARY -> bytes(length(name, ((VarBinaryType) type).getLength()), varLen(name));
             case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> timestamp(name);
+            case DATE -> now(name, millis -> Math.floorDiv(millis, MILLIS_PER_DAY));
+            case TIME_WITHOUT_TIME_ZONE -> now(name, millis -> Math.floorMod(millis, MILLIS_PER_DAY));
             case ARRAY -> array(name, ((ArrayType) type).getElementType());
             case MAP -> {
                 FieldGenerator keys = of(name + ".key", ((MapType) type).getKeyType());
@@ -123,6 +127,12 @@ final class RandomFields {
             long pastMillis = maxPastMillis > 0 ? random.nextLong(maxPastMillis + 1) : 0;
             return TimestampData.fromEpochMillis(clock.millis(position) - pastMillis);
         });
+    }
+
+    /** A part of the time when the row is made, in UTC like its timestamps. */
+    private FieldGenerator now(String name, LongUnaryOperator part) {
+        clock.read();
+        return nulls(name, (position, random) -> (int) part.applyAsLong(clock.millis(position)));
     }
 
     private FieldGenerator array(String name, LogicalType elementType) {

@@ -20,6 +20,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
+import java.time.temporal.ChronoField;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +32,13 @@ import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.BigIntType;
+import org.apache.flink.table.types.logical.DateType;
 import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.DoubleType;
 import org.apache.flink.table.types.logical.IntType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.TimeType;
 import org.apache.flink.table.types.logical.TimestampType;
 import org.apache.flink.table.types.logical.VarCharType;
 import org.apache.flink.types.RowKind;
@@ -120,6 +123,19 @@ class BuiltinConnectorsTest {
         RecordedSplits again =
                 RecordedSplits.readAgain(source(type, options), Map.of("t-0", 0L), 500, 1000, 1500, 2000);
         assertThat(again.rows(type)).hasSize(2001);
+    }
+
+    @Test
+    void datagenGivesTheDateAndTheTimeOfItsTimestamps() throws Exception {
+        RowType type = RowType.of(
+                new LogicalType[] {new TimestampType(3), new DateType(), new TimeType(3)},
+                new String[] {"at", "day", "time"});
+        String row = generate(type, Map.of("connector", "datagen", "number-of-rows", "1"), Map.of())
+                .get(0);
+        LocalDateTime at = TimestampData.fromEpochMillis(Long.parseLong(row.split("'", -1)[1]))
+                .toLocalDateTime();
+        assertThat(row)
+                .contains("'" + at.toLocalDate().toEpochDay() + "'", "'" + at.get(ChronoField.MILLI_OF_DAY) + "'");
     }
 
     @Test
