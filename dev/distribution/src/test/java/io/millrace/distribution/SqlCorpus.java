@@ -62,17 +62,16 @@ final class SqlCorpus {
     }
 
     private void addNexmark() throws IOException {
-        for (Path query : files(NEXMARK, "q(?!6\\.)\\d+\\.sql")) { // Flink cannot plan q6
+        // Flink cannot plan q6, and q13 and q14 need classes of the benchmarks.
+        for (Path query : files(NEXMARK, "q(?!(6|13|14)\\.)\\d+\\.sql")) {
             explain(
                     "nexmark/" + query.getFileName(),
-                    List.of(NEXMARK.resolve("events-memory.sql"), NEXMARK.resolve("views.sql"), query),
+                    List.of(NEXMARK.resolve("events-kafka.sql"), NEXMARK.resolve("views.sql"), query),
                     "SINK='connector' = 'blackhole'",
                     "KEY=",
-                    "EVENTS=100",
-                    "EVENT_RATE=100",
-                    "SPLITS=1",
-                    "OUTPUT=" + scratch.resolve("nexmark"),
-                    "SIDE_INPUT=" + Files.writeString(scratch.resolve("side-input.txt"), "1,one\n"));
+                    "BOOTSTRAP_SERVERS=kafka.invalid:9092",
+                    "TOPIC=events",
+                    "OUTPUT=" + scratch.resolve("nexmark"));
         }
     }
 
@@ -141,7 +140,7 @@ final class SqlCorpus {
         List<String> arguments = new ArrayList<>(List.of("explain"));
         files.forEach(file -> arguments.add(file.toString()));
         Stream.of(variables).forEach(variable -> arguments.addAll(List.of("-D", variable)));
-        commands.add(new Command(name, arguments, List.of("runs this plan")));
+        commands.add(new Command(name, arguments, List.of("Sink(")));
     }
 
     private Path write(Path source, String sql) throws IOException {

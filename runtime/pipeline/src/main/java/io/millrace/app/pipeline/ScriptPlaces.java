@@ -49,7 +49,7 @@ final class ScriptPlaces {
         Optional<SqlPosition> table = declaration(node);
         String hint = Objects.requireNonNullElse(
                 cause.hint(),
-                table.isPresent()
+                node instanceof TableSourceScan || node instanceof Sink
                         ? "Change the table's declaration, or pass its rows through a Kafka topic."
                         : "Rewrite the query without it. The reference has the supported forms of "
                                 + NodePlaces.name(node) + ".");

@@ -321,7 +321,10 @@ class CheckpointTest {
             write(4_000, 4_002, old);
             Await.until("it is rebuilt", damaged::hasEnded);
             assertThatThrownBy(() -> texts(damaged.moment())).isInstanceOf(UnreadableRowsException.class);
-            assertThat(server.rows().stream().sorted().toList()).isEqualTo(expected);
+            // Its successor is followed only after it has ended.
+            Await.until(
+                    "its successor has all rows",
+                    () -> server.rows().stream().sorted().toList().equals(expected));
         }
         assertThat(budget.usage()).isEmpty();
     }
