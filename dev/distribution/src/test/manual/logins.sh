@@ -21,6 +21,7 @@ await '"cancelled"' consumed
 crash $!
 
 example operations/security.md 'Rights on tables and topics'
+psql --quiet postgresql://127.0.0.1:5432/millrace -c 'REVOKE SELECT ON revenue FROM PUBLIC' # the project of `init` grants it
 run psql
 await 'HTTP/1.1 403' revenue_as reader
 await '"revenue":8.00}' revenue_as ann
