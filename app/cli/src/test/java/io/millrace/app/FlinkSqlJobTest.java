@@ -38,7 +38,7 @@ class FlinkSqlJobTest {
             exchange.close();
         });
         cluster.start();
-        String file = Files.copy(SAMPLE.resolve("till.sql"), folder.resolve("till.sql"))
+        String file = Files.copy(SAMPLE.resolve("till.txt"), folder.resolve("till.sql"))
                 .toString();
         Files.writeString(
                 Files.createDirectories(folder.resolve(".millrace/deployed")).resolve("till.json"),

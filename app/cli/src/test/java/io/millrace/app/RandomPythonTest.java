@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random views with Python functions, under random changes, equal what PostgreSQL computes with the same functions in PL/pgSQL. PostgreSQL gets one
- * row at a time, and a row for which it raises must be left out.
+ * row at a time, and a view cannot be read while it raises for a row.
  */
 @Tag("programs")
 @Tag("slow")
@@ -121,23 +121,40 @@ class RandomPythonTest {
                 assertThat(db.run(changes)).isEqualTo(reference.run(changes));
                 SoftAssertions all = new SoftAssertions();
                 for (int i = 0; i < queries.size(); i++) {
-                    all.assertThat(db.run("SELECT * FROM v" + i))
-                            .as(queries.get(i))
-                            .isEqualTo(expected(reference, queries.get(i)));
+                    compare(all, db, "v" + i, reference, queries.get(i));
                 }
                 all.assertAll();
             }
         }
     }
 
-    private static String expected(PortScript reference, String query) throws IOException {
+    private static void compare(SoftAssertions all, PortScript db, String view, PortScript reference, String query)
+            throws IOException {
         List<String> rows = new ArrayList<>();
+        List<String> failing = new ArrayList<>();
         for (int id = 0; id < ROWS; id++) {
             String answer = reference.run("WITH t AS MATERIALIZED (SELECT * FROM t WHERE id = " + id + ") " + query);
-            if (!answer.startsWith("22012") && !answer.equals("[]")) {
+            if (answer.startsWith("22012")) {
+                failing.add(String.valueOf(id));
+            } else if (!answer.equals("[]")) {
                 rows.addAll(List.of(answer.substring(1, answer.length() - 1).split(", ", -1)));
             }
         }
-        return rows.stream().sorted().toList().toString();
+        String these = " FROM t WHERE id IN (" + String.join(", ", failing) + ")";
+        if (!failing.isEmpty()) {
+            all.assertThat(db.run("TABLE " + view))
+                    .as(query)
+                    .startsWith("22000")
+                    .contains("has no result");
+            db.run("DELETE" + these);
+        }
+        all.assertThat(db.run("TABLE " + view))
+                .as(query)
+                .isEqualTo(rows.stream().sorted().toList().toString());
+        if (!failing.isEmpty()) {
+            String values = reference.run("SELECT string_agg(format('(%s,%L,%L)', id, a, b), ',')" + these);
+            assertThat(db.run("INSERT INTO t VALUES " + values.substring(1, values.length() - 1)))
+                    .isEqualTo(String.valueOf(failing.size()));
+        }
     }
 }

@@ -39,9 +39,16 @@ class RefilledLayerTest {
             Set<Long> read = new TreeSet<>();
             RunningFolder.until("the bottom layer is filled again", () -> {
                 for (String table : List.of("middle", "summit")) {
-                    counts.add(count(up, table));
+                    JsonNode answer = up.get("/api/tables/" + table);
+                    if (!answer.has("error")) {
+                        counts.add(sum(answer));
+                    }
                 }
-                counts.add(up.get("/api/tables/bottom").path("total").asLong());
+                // A read fails if the load takes longer than it waits.
+                JsonNode bottom = up.get("/api/tables/bottom");
+                if (!bottom.has("error")) {
+                    counts.add(bottom.path("total").asLong());
+                }
                 long rowsIn = up.get("/api/pipelines/bottom").path("rowsIn").asLong();
                 read.add(rowsIn);
                 return rowsIn == ROWS && read.size() > 1;
@@ -58,7 +65,11 @@ class RefilledLayerTest {
     }
 
     private static long count(RunningFolder up, String table) throws Exception {
-        return up.get("/api/tables/" + table).path("rows").findValues("n").stream()
+        return sum(up.get("/api/tables/" + table));
+    }
+
+    private static long sum(JsonNode table) {
+        return table.path("rows").findValues("n").stream()
                 .mapToLong(JsonNode::asLong)
                 .sum();
     }
