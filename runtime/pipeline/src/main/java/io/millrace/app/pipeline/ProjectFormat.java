@@ -30,6 +30,9 @@ public record ProjectFormat(Path file) {
 
     /** @throws MillraceException if a later release has written the data */
     public int read() {
+        if (!Files.isDirectory(file.toAbsolutePath().resolveSibling(""))) {
+            return 0;
+        }
         int format;
         try {
             format = Integer.parseUnsignedInt(Files.readString(file).strip());
