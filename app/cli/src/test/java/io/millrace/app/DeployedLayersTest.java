@@ -122,11 +122,8 @@ class DeployedLayersTest {
                 RunningFolder.until("shops is rebuilt", () -> isCurrent(up.get("/api/tables/shops")));
             }
             try (RunningFolder up = new RunningFolder(folder, 2, "--broker", brokers)) {
-                RunningFolder.until(
-                        "total is served", () -> up.get("/api/tables/total").has("rows"));
-                JsonNode held = up.get("/api/tables/total");
-                assertThat(held.path("state").asText()).isEqualTo("catching-up");
-                assertThat(held.path("warnings").toString()).contains("rebuilds its results on a Flink cluster");
+                RunningFolder.until("shops is served", () -> isCurrent(up.get("/api/tables/shops")));
+                assertThat(isCurrent(up.get("/api/tables/total"))).isFalse();
 
                 run("start", "total", "-C", folder.toString());
                 RunningFolder.until("total is released", () -> isCurrent(up.get("/api/tables/total")));

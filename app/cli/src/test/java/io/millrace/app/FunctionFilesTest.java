@@ -109,19 +109,14 @@ class FunctionFilesTest {
         try (RunningFolder up = RunningFolder.inChildJvm(folder, 1);
                 PortScript db = connect(up)) {
             assertThat(db.run("INSERT INTO t SELECT generate_series(1, 300)")).isEqualTo("300");
-            before = db.run("SELECT n + 1, total FROM draws");
-            assertThat(before).matches("\\[2\\d\\d\\|\\d+]");
-            RunningFolder.until(
-                    "rows are left out", () -> up.text("/api/tables/draws").contains("incomplete"));
+            before = db.run("TABLE draws").replaceFirst("(?s)( rows fail).*", "$1");
+            assertThat(before).matches("22000.* because \\d\\d rows fail");
         }
         try (RunningFolder up = new RunningFolder(folder, 1);
                 PortScript db = connect(up)) {
-            assertThat(db.run("INSERT INTO t VALUES (0) ;; SELECT n, total FROM draws"))
-                    .isEqualTo("1 " + before);
+            assertThat(db.run("INSERT INTO t VALUES (0) ;; TABLE draws")).startsWith("1 " + before);
             assertThat(db.run("DELETE FROM t WHERE id >= 10 ;; SELECT n, total FROM draws"))
                     .isEqualTo("291 [10|45]");
-            RunningFolder.until(
-                    "no row is left out", () -> !up.text("/api/tables/draws").contains("incomplete"));
         }
     }
 

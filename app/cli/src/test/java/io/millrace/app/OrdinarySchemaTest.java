@@ -257,7 +257,7 @@ class OrdinarySchemaTest {
             assertThat(
                             ours.run(
                                     "B: SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE state = 'idle in transaction' ;; B: DELETE FROM slots WHERE id = 0 ;; COMMIT"))
-                    .startsWith("[t] 0 57P01");
+                    .matches("(?s)\\[t] 0 (57P01|08006).*"); // the client may write before it reads the error
         }
     }
 

@@ -201,10 +201,13 @@ public final class ExampleRunner {
         if (expected == null) {
             return result.exitCode() == 0;
         }
+        // The tutorial leaves a dead letter, which other pages do not show each time.
+        String output = expected.contains(" lacks ")
+                ? result.output()
+                : result.output().replaceAll("(?im)^warning: +Table \\w+ lacks 1 event of paid_orders.*\n", "");
         String regex =
                 Stream.of(expected.split("(?m)^…\n|…", -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
-        String printed = result.output()
-                .lines()
+        String printed = output.lines()
                 .map(String::stripTrailing)
                 .collect(Collectors.joining("\n"))
                 .stripTrailing();
