@@ -28,8 +28,7 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops a job on its cluster. What is done is written down step by step, so that whoever comes next, after a crash too,
- * goes on from what is true.
+ * Starts and stops a job on its cluster. Each step is recorded, so that the server resumes from it after a restart or a crash.
  */
 final class ClusterPipeline {
     private static final Duration ANSWER = Duration.ofSeconds(10);

@@ -27,7 +27,7 @@ public final class StoredSecrets {
     /** It begins with the plan's name, so it is copied with the plan. */
     static final String FILE = StoredPlan.FILE + ".secrets";
 
-    /** A field of a plan that has placeholders.  */
+    /** The field that marks a plan whose secrets are in the separate file. */
     private static final String MARK = "hasSecrets";
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{secret:(\\d{1,9})}");
