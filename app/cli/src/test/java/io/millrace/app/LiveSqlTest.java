@@ -60,7 +60,8 @@ class LiveSqlTest {
                         Serving.start(ServeOptions.of(kafka.bootstrapServers()).withAddress(anyPort), quiet);
                 SqlService sql = SqlService.start(anyPort, serving, quiet);
                 FolderClaim claim = FolderClaim.take(folder).orElseThrow()) {
-            claim.announce(new FolderClaim.Place(1, serving.url(), kafka.bootstrapServers(), null, null, sql.url()));
+            claim.announce(new FolderClaim.Place(
+                    1, serving.url(), kafka.bootstrapServers(), "http://localhost:1", null, sql.url()));
             PlannedScript script = runtime.plan(Script.of("bank", SQL));
             PipelineStates states = new PipelineStates(
                     folder.resolve("state"), new Addresses(kafka.bootstrapServers(), "no registry"), false);

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLockInterruptionException;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * class never opens a file that it has locked.
  */
 public final class FolderLock implements Closeable {
+    private static final long POLL_NANOS = 20_000_000;
+
     /** By the identity of the file, which may be renamed. Guarded by the class. */
     private static final Map<Object, FolderLock> HELD = new HashMap<>();
 
@@ -51,6 +55,23 @@ public final class FolderLock implements Closeable {
                 channel.close();
             }
         }
+    }
+
+    /**
+     * Waits until nobody has the lock. It polls, because a thread that blocked in {@link FileChannel#lock} would get the lock before this class
+     * knows of it, and could lose it to {@link #isHeld}.
+     *
+     * @throws FileLockInterruptionException if the thread is interrupted
+     */
+    public static FolderLock acquire(Path file) throws IOException {
+        while (!Thread.currentThread().isInterrupted()) {
+            FolderLock lock = tryAcquire(file);
+            if (lock != null) {
+                return lock;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        throw new FileLockInterruptionException();
     }
 
     /** Whether anyone has any lock on an existing file. Finding out takes the lock for a moment. */

@@ -1,10 +1,15 @@
 package io.millrace.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.channels.FileLockInterruptionException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +51,24 @@ class FolderLockTest {
             try (FolderLock fresh = FolderLock.tryAcquire(file)) {
                 assertThat(fresh).isNotNull();
             }
+        }
+    }
+
+    @Test
+    void acquireWaitsForTheHolderOrAnInterrupt() throws Exception {
+        Path file = folder.resolve("lock");
+        FutureTask<FolderLock> waiting = new FutureTask<>(() -> FolderLock.acquire(file));
+        try (FolderLock first = FolderLock.acquire(file)) {
+            new Thread(waiting).start();
+            assertThatThrownBy(() -> waiting.get(50, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> FolderLock.acquire(file)).isInstanceOf(FileLockInterruptionException.class);
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(first.channel().isOpen()).isTrue();
+        }
+        try (FolderLock second = waiting.get()) {
+            assertThat(second.channel().isOpen()).isTrue();
         }
     }
 

@@ -10,7 +10,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -53,8 +52,8 @@ final class StandbyOptions {
         inherit("--sql-port", other.sql());
     }
 
-    private void inherit(String option, @Nullable String url) {
-        int port = url == null ? -1 : URI.create(url).getPort();
+    private void inherit(String option, String url) {
+        int port = URI.create(url).getPort();
         if (port > 0 && !command.commandLine().getParseResult().hasMatchedOption(option)) {
             command.findOption(option).setValue(port);
         }
@@ -84,9 +83,7 @@ final class StandbyOptions {
         if (wantsItsPort && !takesOver) {
             awaitFree(address);
         }
-        if (other.sql() != null) {
-            awaitFree(address.withPort(URI.create(other.sql()).getPort()));
-        }
+        awaitFree(address.withPort(URI.create(other.sql()).getPort()));
         terminal.say("Process " + other.pid() + " has ended: this one takes over.");
         return claim;
     }

@@ -525,9 +525,7 @@ final class UpCommand implements Callable<Integer> {
 
     /** The project as another process runs it. */
     private Project projectOf(FolderClaim.Place other) {
-        Addresses addresses = new Addresses(
-                log.given().orElse(other.broker()),
-                Objects.requireNonNullElse(other.registry(), SchemaRegistry.STANDARD_URL));
+        Addresses addresses = new Addresses(log.given().orElse(other.broker()), other.registry());
         return project(addresses, log.existingData(folder), folder);
     }
 

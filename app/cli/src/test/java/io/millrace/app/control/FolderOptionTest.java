@@ -34,7 +34,13 @@ class FolderOptionTest {
 
     private static FolderClaim running(Path folder) throws Exception {
         FolderClaim claim = FolderClaim.take(folder).orElseThrow();
-        claim.announce(new FolderClaim.Place(1, "http://localhost:8080", "localhost:9092", null, null, null));
+        claim.announce(new FolderClaim.Place(
+                1,
+                "http://localhost:8080",
+                "localhost:9092",
+                "http://localhost:8081",
+                null,
+                "postgresql://localhost:5432/millrace"));
         return claim;
     }
 }

@@ -6,21 +6,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FolderLock;
 import io.millrace.base.Json;
 import io.millrace.base.PrivateFolder;
 import io.millrace.data.BrokerLogins;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,11 +39,8 @@ public final class FolderClaim implements AutoCloseable {
     private static final String JOURNAL_FILE = "up.log";
     private static final int LOCK_ATTEMPTS = 5;
     private static final long LOCK_PAUSE_NANOS = 50_000_000;
-    /** What this process holds: a system may let go of a file's locks when the process closes any channel to it. */
-    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
-
     private final Path marks;
-    private final FileChannel lock;
+    private final FolderLock lock;
 
     /**
      * Where a running process is.
@@ -54,9 +48,9 @@ public final class FolderClaim implements AutoCloseable {
      * @param pid its process id
      * @param url its page and API
      * @param broker its Kafka log
-     * @param registry its schema registry; null if an earlier release runs there
+     * @param registry its schema registry
      * @param brokerConfig the file with its login at the broker; null if it needs none
-     * @param sql its port for clients of PostgreSQL, as a URL; null if an earlier release runs there
+     * @param sql its port for clients of PostgreSQL, as a URL
      * @param publicRegistry the registry's address for clients with a login, if it is another one; else null
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -65,23 +59,17 @@ public final class FolderClaim implements AutoCloseable {
             long pid,
             String url,
             String broker,
-            @Nullable String registry,
+            String registry,
             @Nullable String brokerConfig,
-            @Nullable String sql,
+            String sql,
             @Nullable String publicRegistry) {
 
-        public Place(
-                long pid,
-                String url,
-                String broker,
-                @Nullable String registry,
-                @Nullable String brokerConfig,
-                @Nullable String sql) {
+        public Place(long pid, String url, String broker, String registry, @Nullable String brokerConfig, String sql) {
             this(pid, url, broker, registry, brokerConfig, sql, null);
         }
     }
 
-    private FolderClaim(Path marks, FileChannel lock) {
+    private FolderClaim(Path marks, FolderLock lock) {
         this.marks = marks;
         this.lock = lock;
     }
@@ -95,26 +83,20 @@ public final class FolderClaim implements AutoCloseable {
     public static Optional<FolderClaim> take(Path folder) {
         SqlFolder.require(folder);
         Path marks = marks(folder);
-        if (!HELD.add(marks)) {
-            throw taken(folder);
-        }
-        FileChannel channel = null;
         try {
             PrivateFolder.create(marks);
-            channel = FileChannel.open(marks.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            if (!lock(channel)) {
-                throw taken(folder);
+            // Whoever only looks holds the lock for a moment.
+            for (int i = 0; i < LOCK_ATTEMPTS; i++) {
+                FolderLock lock = FolderLock.tryAcquire(marks.resolve(LOCK_FILE));
+                if (lock != null) {
+                    return Optional.of(with(marks, lock));
+                }
+                LockSupport.parkNanos(LOCK_PAUSE_NANOS);
             }
-            Files.deleteIfExists(marks.resolve(PLACE_FILE));
-            return Optional.of(new FolderClaim(marks, channel));
-        } catch (IOException | RuntimeException e) {
-            HELD.remove(marks);
-            closeQuietly(channel);
-            if (e instanceof RuntimeException failure) {
-                throw failure;
-            }
+        } catch (IOException e) {
             return Optional.empty();
         }
+        throw taken(folder);
     }
 
     /**
@@ -125,16 +107,9 @@ public final class FolderClaim implements AutoCloseable {
     public static FolderClaim await(Path folder) {
         SqlFolder.require(folder);
         Path marks = marks(folder);
-        FileChannel channel = null;
         try {
-            PrivateFolder.create(marks);
-            channel = FileChannel.open(marks.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            FileLock unused = channel.lock(); // as long as the channel is open
-            HELD.add(marks);
-            Files.deleteIfExists(marks.resolve(PLACE_FILE));
-            return new FolderClaim(marks, channel);
+            return with(marks, FolderLock.acquire(PrivateFolder.create(marks).resolve(LOCK_FILE)));
         } catch (IOException e) {
-            closeQuietly(channel);
             throw new MillraceException(
                     ErrorCode.IO,
                     "Cannot determine which process runs the pipelines of " + marks.getParent() + ": " + e,
@@ -143,22 +118,19 @@ public final class FolderClaim implements AutoCloseable {
         }
     }
 
-    /** Whoever only looks holds the lock for a moment, see {@link #isRunning}. */
-    private static boolean lock(FileChannel channel) throws IOException {
-        for (int i = 0; i < LOCK_ATTEMPTS; i++) {
-            if (channel.tryLock() != null) {
-                return true;
-            }
-            LockSupport.parkNanos(LOCK_PAUSE_NANOS);
+    private static FolderClaim with(Path marks, FolderLock lock) throws IOException {
+        try {
+            Files.deleteIfExists(marks.resolve(PLACE_FILE));
+        } catch (IOException e) {
+            closeQuietly(lock);
+            throw e;
         }
-        return false;
+        return new FolderClaim(marks, lock);
     }
 
-    private static void closeQuietly(@Nullable FileChannel channel) {
+    private static void closeQuietly(FolderLock lock) {
         try {
-            if (channel != null) {
-                channel.close();
-            }
+            lock.close();
         } catch (IOException e) {
             // The lock ends with the process.
         }
@@ -267,11 +239,8 @@ public final class FolderClaim implements AutoCloseable {
 
     /** Whether somebody holds the lock: what a killed process has written says nothing. */
     private static boolean isRunning(Path folder) {
-        if (HELD.contains(marks(folder))) {
-            return true;
-        }
-        try (FileChannel channel = FileChannel.open(marks(folder).resolve(LOCK_FILE), StandardOpenOption.WRITE)) {
-            return channel.tryLock() == null;
+        try {
+            return FolderLock.isHeld(marks(folder).resolve(LOCK_FILE));
         } catch (IOException e) {
             return true; // not ours to lock: take the word of the file
         }
@@ -281,16 +250,16 @@ public final class FolderClaim implements AutoCloseable {
         try {
             // Without data binding: every command that talks to the server reads this first.
             JsonNode place = Json.parse(Files.readAllBytes(marks(folder).resolve(PLACE_FILE)));
-            if (!place.hasNonNull("url") || !place.hasNonNull("broker")) {
+            if (!Stream.of("url", "broker", "registry", "sql").allMatch(place::hasNonNull)) {
                 return Optional.empty();
             }
             return Optional.of(new Place(
                     place.path("pid").asLong(),
                     place.path("url").asText(),
                     place.path("broker").asText(),
-                    place.path("registry").textValue(),
+                    place.path("registry").asText(),
                     place.path("brokerConfig").textValue(),
-                    place.path("sql").textValue(),
+                    place.path("sql").asText(),
                     place.path("publicRegistry").textValue()));
         } catch (IOException e) {
             return Optional.empty();
@@ -306,6 +275,5 @@ public final class FolderClaim implements AutoCloseable {
             // What is left behind says nothing without the lock.
         }
         closeQuietly(lock);
-        HELD.remove(marks);
     }
 }

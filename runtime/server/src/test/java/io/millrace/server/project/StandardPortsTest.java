@@ -20,7 +20,13 @@ class StandardPortsTest {
             assertThat(StandardPorts.isForeign(port, below)).as("no project").isFalse();
 
             try (FolderClaim claim = FolderClaim.take(project).orElseThrow()) {
-                claim.announce(new FolderClaim.Place(1, "http://localhost:1", "localhost:" + port, null, null, null));
+                claim.announce(new FolderClaim.Place(
+                        1,
+                        "http://localhost:1",
+                        "localhost:" + port,
+                        "http://localhost:2",
+                        null,
+                        "postgresql://localhost:3/millrace"));
                 assertThat(StandardPorts.isForeign(port, below)).as("running").isFalse();
             }
 
