@@ -1,6 +1,7 @@
 package io.millrace.upgrade;
 
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.StoredPlan;
 import io.millrace.base.AtomicFile;
 import io.millrace.dataflow.Steps;
 import java.io.IOException;
@@ -23,7 +24,7 @@ final class PlanFiles {
             try (Stream<Path> files = Files.find(
                     states.root().resolve(pipeline),
                     MAX_DEPTH,
-                    (file, unused) -> String.valueOf(file.getFileName()).equals("plan.json"))) {
+                    (file, unused) -> String.valueOf(file.getFileName()).equals(StoredPlan.FILE))) {
                 files.forEach(all::add);
             }
         }

@@ -8,6 +8,7 @@ import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
+import io.millrace.planner.text.SqlWarning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +74,13 @@ class FileMigrationsTest {
 
         assertThat(states.folderOf("shop")).contains(shop.resolve(A));
         assertThat(states.knownLineages("shop")).isNull();
+    }
+
+    @Test
+    void aWarningOfARemovedKindIsRead() throws IOException {
+        String stored = "{\"kind\": \"CLOCK\", \"message\": \"It reads the clock once\", \"hint\": \"\"}";
+
+        assertThat(Json.mapper().readValue(stored, SqlWarning.class).kind()).isEqualTo(SqlWarning.Kind.OTHER);
     }
 
     @Test

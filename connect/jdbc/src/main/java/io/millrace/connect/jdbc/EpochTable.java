@@ -25,7 +25,7 @@ final class EpochTable {
     private final String lineage;
     private final String owner = UUID.randomUUID().toString();
 
-    /** Where the table may be: in the schema of the written table, or in the connection's default schema, as in earlier releases. */
+    /** Where the table may be: in the schema of the written table, or in the connection's default schema. */
     private final List<String> candidates;
 
     private String name = NAME;

@@ -174,7 +174,7 @@ final class FedSource implements DecodingSource {
         return true;
     }
 
-    /** In earlier releases, tables of the same name shared a topic although they read different sources. */
+    /** A position in a topic that the table no longer reads cannot be continued. */
     private static void requireSameTopic(Found own, Map<String, Long> positions) {
         for (String split : positions.keySet()) {
             String read = split.substring(0, split.lastIndexOf('-'));

@@ -11,17 +11,24 @@ import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.dataflow.VersionedSink;
+import io.millrace.kafka.SharedTopic;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a served table with a primary key, and records in {@link EpochMarkers} which lineage owns it. */
 final class ServedSink implements VersionedSink, MaintainedSink, KafkaSink.Neighbor {
+    private static final @Nullable EarlierVersions EARLIER =
+            EarlierVersions.find().orElse(null);
+
     private final TableSink table;
     private final ClientProperties properties;
     private final ServedRecords records;
@@ -43,6 +50,45 @@ final class ServedSink implements VersionedSink, MaintainedSink, KafkaSink.Neigh
 
     /** What a writer has staged while the table is hidden. */
     private record Dropped(long rows) implements StagedOutput {}
+
+    private final class Stored implements EarlierVersions.Table {
+        @Override
+        public String topic() {
+            return location();
+        }
+
+        @Override
+        public Set<String> topics() throws InterruptedException {
+            try (TopicDirectory topics = new TopicDirectory(properties, retries())) {
+                return topics.names();
+            }
+        }
+
+        @Override
+        public byte @Nullable [] read(String topic, String key) throws InterruptedException {
+            ByteBuffer bytes = ByteBuffer.wrap(key.getBytes(StandardCharsets.UTF_8));
+            return retries()
+                    .retry(() -> new SharedTopic(topic).read(properties.clients(), List.of(bytes)))
+                    .get(bytes);
+        }
+
+        @Override
+        public Reader reader(String topic) {
+            return ServedRecords.reader(properties, table.name(), topic);
+        }
+
+        @Override
+        public long lastEpoch(Lineage writer) throws InterruptedException {
+            return ServedSink.this.lastEpoch(writer);
+        }
+
+        @Override
+        public void delete(Set<String> obsolete) throws InterruptedException {
+            try (TopicDirectory topics = new TopicDirectory(properties, retries())) {
+                topics.delete(obsolete);
+            }
+        }
+    }
 
     ServedSink(TableSink table, ClientProperties properties, ServedRecords records) {
         this.table = table;
@@ -91,7 +137,7 @@ final class ServedSink implements VersionedSink, MaintainedSink, KafkaSink.Neigh
             topics.create(EpochMarkers.topic());
         }
         String owner = markers(writer).owner(location());
-        owner = owner == null ? legacy().owner() : owner;
+        owner = owner == null && EARLIER != null ? EARLIER.owner(new Stored()) : owner;
         EpochMarkers.Marker last = owner == null ? markers(writer).last() : null;
         return last == null ? owner : last.lineage();
     }
@@ -104,10 +150,6 @@ final class ServedSink implements VersionedSink, MaintainedSink, KafkaSink.Neigh
 
     private EpochMarkers markers(Lineage writer) {
         return new EpochMarkers(properties, retries(), table.kafka().writer(writer));
-    }
-
-    private LegacyVersions legacy() {
-        return new LegacyVersions(properties, retries(), location());
     }
 
     private BrokerRetries retries() {
@@ -160,7 +202,9 @@ final class ServedSink implements VersionedSink, MaintainedSink, KafkaSink.Neigh
     public void show() throws InterruptedException {
         table.claimed();
         stage = Stage.SHOWN;
-        legacy().deleteTopics();
+        if (EARLIER != null) {
+            EARLIER.deleteCopies(new Stored());
+        }
     }
 
     @Override
@@ -170,12 +214,7 @@ final class ServedSink implements VersionedSink, MaintainedSink, KafkaSink.Neigh
 
     @Override
     public @Nullable LegacyCopy legacyCopy(Lineage writer) throws InterruptedException {
-        String topic = legacy().topicOf(writer);
-        return topic == null
-                ? null
-                : new LegacyCopy(
-                        lastEpoch(LegacyVersions.writerOf(writer)),
-                        ServedRecords.reader(properties, table.name(), topic));
+        return EARLIER == null ? null : EARLIER.copyOf(new Stored(), writer);
     }
 
     @Override

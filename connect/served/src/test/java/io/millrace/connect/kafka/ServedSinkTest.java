@@ -299,36 +299,6 @@ class ServedSinkTest {
     }
 
     @Test
-    void readsTheOwnerAndTheVersionTopicOfAnEarlierRelease() throws Exception {
-        String kept = ServedFormat.versionTopic(second.id(), topic);
-        try (VersionedSink sink = open("name");
-                KafkaProducer<String, String> producer = producer()) {
-            assertThat(sink.owner(second)).isNull();
-            assertThat(sink.legacyCopy(second)).isNull();
-            for (String name : List.of(kept, InternalTopics.VERSIONS)) {
-                topics.create(new TopicSpec(name, 1, Map.of("cleanup.policy", "compact")));
-            }
-            for (ProducerRecord<String, String> record : List.of(
-                    new ProducerRecord<>(InternalTopics.VERSIONS, topic, "{\"lineage\":\"state-1\"}"),
-                    new ProducerRecord<>(kept, "{\"name\":\"a\"}", "{\"name\":\"a\",\"n\":5}"),
-                    new ProducerRecord<>(
-                            InternalTopics.EPOCHS,
-                            "{\"writer\":\"millrace-shop~state-2-" + table + "\"}",
-                            "{\"lineage\":\"state-2\",\"epoch\":4,\"process\":\"1f2e3d4c\"}"))) {
-                producer.send(record).get();
-            }
-
-            assertThat(sink.owner(second)).isEqualTo(first.id());
-            assertThat(sink.legacyCopy(second).epoch()).isEqualTo(4);
-            assertThat(rows(sink, sink.legacyCopy(second).rows())).containsExactly("a=5");
-
-            replace(sink, 5, batch("a=5"));
-            assertThat(sink.owner(second)).isEqualTo(second.id());
-            assertThat(sink.legacyCopy(second)).isNull();
-        }
-    }
-
-    @Test
     void decodesTheContentThatARollbackFindsStored() throws Exception {
         byte[] stored = HexFormat.of().parseHex("00000001000000127b226e616d65223a2261222c226e223a357d");
         try (VersionedSink sink = open("name")) {

@@ -1,5 +1,7 @@
 package io.millrace.planner.text;
 
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param table the one whose rows it concerns; null if that is not known
  */
 public record SqlWarning(
+        @JsonFormat(with = JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
         Kind kind,
+
         SqlPosition position,
         String message,
         String hint,
@@ -23,8 +27,6 @@ public record SqlWarning(
 
     /** What a warning is about. */
     public enum Kind {
-        /** Only in stored plans of earlier releases: a maintained table reads the clock once for each row, and not again as time passes. */
-        CLOCK,
         /** A condition on {@code PROCTIME()}, which looks like a temporal filter. */
         ARRIVAL_TIME,
         /** {@code AVG} or a variance over integers, which truncates. */
@@ -39,8 +41,9 @@ public record SqlWarning(
         REPEATED_EVENTS,
         /** A clause that has no effect where it stands. */
         IGNORED_CLAUSE,
-        /** Only in plans that earlier releases stored, whose rows can differ from PostgreSQL's. */
-        DIFFERENCE,
+        /** Any other kind that a stored plan names. */
+        @JsonEnumDefaultValue
+        OTHER,
         /** State that grows with the input and has no time to live. */
         UNBOUNDED_STATE;
 

@@ -11,14 +11,12 @@ import io.millrace.connect.feed.ForeignSchema.View;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.ProjectCatalog;
-import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,9 +47,6 @@ public final class ViewImport {
     private final PolicyInputs inputs;
     private final ViewFiles texts;
     private final ViewTrials trials;
-
-    /** The paths of the views that an import has written without a stamp, by name. */
-    private final Map<String, String> unstamped;
 
     private final Map<String, String> written = new TreeMap<>();
 
@@ -89,7 +84,7 @@ public final class ViewImport {
     /** What the database has. */
     public record Found(ForeignSchema schema, ForeignSchema.Views views, ForeignAccess access) {}
 
-    private ViewImport(ForeignServer server, Found found, OfflineProject project, boolean bringsAll) {
+    private ViewImport(ForeignServer server, Found found, OfflineProject project) {
         this.server = server;
         this.project = project;
         this.catalog = project.catalog();
@@ -99,7 +94,7 @@ public final class ViewImport {
         this.functions = new FunctionFiles(server, database, catalog, replaced(ImportStamp.FUNCTION), files);
         this.inputs = new PolicyInputs(database.access(), found.schema().tables());
         this.texts = new ViewFiles(found, database, inputs);
-        this.unstamped = bringsAll ? unstampedFiles() : Map.of();
+
         this.trials = new ViewTrials(project, files, texts, functions);
     }
 
@@ -128,7 +123,7 @@ public final class ViewImport {
                     "Import each schema INTO one of the same name.",
                     null);
         }
-        return new ViewImport(server, database, project, bringsAll).run(bringsAll);
+        return new ViewImport(server, database, project).run(bringsAll);
     }
 
     /** Their paths, by name. */
@@ -161,10 +156,7 @@ public final class ViewImport {
                 database.stamped(
                         server.name(), ImportStamp.VIEW, nameOf(view), written.getOrDefault(path, files.text(path)))));
         addFunctions();
-        List<String> updates = new ArrayList<>(drift.stream().map(this::settle).toList());
-        unstamped.values().stream()
-                .filter(written::containsKey)
-                .forEach(path -> updates.add(path + ": it is the database's definition, and is followed from now on."));
+        List<String> updates = drift.stream().map(this::settle).toList();
         Map<String, List<String>> readers = new TreeMap<>();
         protection.granted().forEach((name, rights) -> readers.put(name, rights.readers()));
         List<View> added = trials.taken().stream().filter(this::isNew).toList();
@@ -208,8 +200,8 @@ public final class ViewImport {
     private @Nullable String accessFile(Set<String> roles) {
         Set<String> missing = new TreeSet<>(roles);
         missing.removeAll(new ProjectPrivileges(catalog, null).roles().created());
-        Set<String> unrecorded = new TreeSet<>(unstamped.keySet());
-        unrecorded.addAll(Restrictions.unrecorded(catalog, server).keySet());
+        Set<String> unrecorded =
+                new TreeSet<>(Restrictions.unrecorded(catalog, server).keySet());
         String before = textOf(AccessFile.PATH);
         String text = AccessFile.updated(
                 before,
@@ -240,9 +232,7 @@ public final class ViewImport {
             }
         });
         database.views().forEach((name, view) -> {
-            if (unstamped.containsKey(name)) {
-                trials.add(view, unstamped.get(name), false);
-            } else if (callers.containsKey(name)) {
+            if (callers.containsKey(name)) {
                 trials.add(view, callers.get(name), !replaced.containsKey(name));
             } else if (wanted.contains(name) && isNew(view)) {
                 trials.add(view, null, false);
@@ -329,18 +319,6 @@ public final class ViewImport {
                         ? "You have edited the file, so the new definition is in " + path + BESIDE
                                 + ". Merge it, including its first line, and delete it."
                         : "It is taken over.");
-    }
-
-    /** An earlier release wrote no stamps. A file of a view is taken over if it is what an import would write now. */
-    private Map<String, String> unstampedFiles() {
-        Map<String, String> found = new TreeMap<>();
-        database.views().forEach((name, view) -> {
-            String path = NewFiles.stem("views", name) + ProjectFiles.ENDING;
-            if (textOf(path).replace("\r\n", "\n").equals(NewFiles.fileOf(texts.materialized(view)))) {
-                found.put(name, path);
-            }
-        });
-        return found;
     }
 
     private Map<String, Set<String>> missingFunctions() {

@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * ID-N                 the plan of a version, and its {@linkplain StateFolder state}
  * delivered/*          what a destination has from a version that no longer runs; never changed once written
  * points/*             earlier states, for a rewind; none is valid until a rewind copies it
- * start-offsets.json   see {@link StartOffsets}
  * </pre>
  *
  * A {@linkplain #change change} writes new folders under new names, replaces the manifest, and then deletes the folders that it no longer

@@ -145,11 +145,11 @@ public final class PipelineStates {
                 .toList();
     }
 
-    /** See {@link StartOffsets}. */
+    /** See {@link EarlierScripts#withStartOffsets}. */
     String withStartOffsets(String pipeline, String planJson) {
         boolean hasSnapshot =
                 folderOf(pipeline).filter(StateFolder::hasSnapshot).isPresent();
-        return StartOffsets.applyTo(planJson, root.resolve(pipeline), hasSnapshot);
+        return EarlierScripts.load().withStartOffsets(planJson, root.resolve(pipeline), hasSnapshot);
     }
 
     /** Where served tables keep their files: beside the states, because both belong to the same log. */

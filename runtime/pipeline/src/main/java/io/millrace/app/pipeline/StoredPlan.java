@@ -1,19 +1,17 @@
 package io.millrace.app.pipeline;
 
 import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.plan.Plan;
-import io.millrace.plan.SinkMarker;
-import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.FunctionCode;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.result.PlannerRevision;
 import io.millrace.planner.result.ZoneUse;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
@@ -31,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoredPlan(PlannedScript script, boolean isWhole) {
     private static final ObjectMapper JSON = Json.mapper();
-    static final String FILE = "plan.json";
-    private static final String NOT_NULL = " NOT NULL";
+    public static final String FILE = "plan.json";
 
     /** A start asks for the plan of a pipeline several times. The file is read each time, and parsed if it has changed. Thread-safe. */
     static final class Loader {
@@ -150,43 +147,10 @@ public record StoredPlan(PlannedScript script, boolean isWhole) {
                 .orElse(table);
     }
 
-    /** See {@link #withNullableKeys}. */
     static Plan toRun(PlannedScript script, ClassLoader classes) {
-        String json = withNullableKeys(script);
+        boolean mayLackNullKeys = script.revision().number() == PlannerRevision.UNKNOWN.number()
+                && script.sinks().stream().anyMatch(PlannedTable::isServed);
+        String json = mayLackNullKeys ? EarlierScripts.load().planToRun(script) : script.planJson();
         return json.equals(script.planJson()) ? script.compiled().plan(classes) : PlanReader.read(json, classes);
-    }
-
-    /**
-     * The plan of a script as it has to run. Earlier releases made the key of a maintained table NOT NULL, so the sink rejected the group
-     * of NULL. Such a column becomes nullable here, and not in the stored plan, whose text names the state.
-     */
-    static String withNullableKeys(PlannedScript script) {
-        if (script.sinks().stream().noneMatch(PlannedTable::isServed)) {
-            return script.planJson();
-        }
-        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.planJson());
-        boolean isChanged = false;
-        for (ObjectNode node : plan.nodes()) {
-            JsonNode sink = CompiledPlanJson.sinkTable(node);
-            for (JsonNode column : sink.at("/resolvedTable/schema/columns")) {
-                String type = column.path("dataType").asText();
-                if (type.endsWith(NOT_NULL)
-                        && isNullable(script, sink, column.path("name").asText())) {
-                    ((ObjectNode) column).put("dataType", type.substring(0, type.length() - NOT_NULL.length()));
-                    SinkMarker.KEEPS_NULL_CHECK.set(node);
-                    isChanged = true;
-                }
-            }
-        }
-        return isChanged ? plan.toJson() : script.planJson();
-    }
-
-    private static boolean isNullable(PlannedScript script, JsonNode sink, String column) {
-        String identifier = sink.path("identifier").asText().replace("`", "");
-        return script.sinks().stream()
-                .filter(table -> table.isServed() && table.identifier().equals(identifier))
-                .flatMap(table -> table.columns().stream())
-                .anyMatch(planned ->
-                        planned.name().equals(column) && !planned.type().endsWith(NOT_NULL));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.server.plan;
 
+import io.millrace.app.pipeline.EarlierScripts;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.Pipeline;
@@ -40,6 +41,7 @@ public final class ProjectWatcher {
     private final RemotePipelines elsewhere;
     private final ProjectPlans plans;
     private final RetainedLayers layout;
+    private final EarlierScripts earlier = EarlierScripts.load();
     private final Consumer<SqlFolder.Change> onFileChange;
     private final Map<String, ProjectFile> files = new TreeMap<>();
     private final Map<String, Reported> reported = new LinkedHashMap<>();
@@ -230,20 +232,10 @@ public final class ProjectWatcher {
         }
     }
 
-    /** Earlier releases ran every file as one pipeline. Such a file keeps its state, and is split at its next edit. */
     private boolean hasStateAsOnePipeline(ProjectFile file) {
-        String name = ProjectFiles.pipelineName(file.path());
         Script script = file.script();
-        try {
-            return script != null
-                    && project.states()
-                            .folderOf(name)
-                            .map(state -> project.states().scriptOf(name, state))
-                            .filter(version -> version.isMadeFrom(script))
-                            .isPresent();
-        } catch (MillraceException e) {
-            return true; // its pipeline reports what is wrong with the state
-        }
+        return script != null
+                && earlier.ranAsOnePipeline(project.states(), ProjectFiles.pipelineName(file.path()), script);
     }
 
     private static SqlFile decode(Path file, ByteBuffer content) {

@@ -96,7 +96,7 @@ public final class BrokerAcls {
                         tables.policyEvaluator());
     }
 
-    /** Whether an ACL names just this user and this topic, as those of a {@code GRANT} of an earlier release do. */
+    /** Whether an ACL names just this user and this topic, as those of a {@code GRANT} on read-only files do. */
     public boolean names(String user, String topic) {
         return rules().names(user, topic);
     }

@@ -1,4 +1,4 @@
-package io.millrace.connect.kafka;
+package io.millrace.upgrade;
 
 import java.util.SortedMap;
 import java.util.stream.Collectors;
@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
  * @param topicId a topic of the same name that is created later, or on another broker, has another id
  * @param offsets by partition, the offset of the next event to read
  */
-public record TopicPosition(String topic, String topicId, SortedMap<Integer, Long> offsets) {
+record TopicPosition(String topic, String topicId, SortedMap<Integer, Long> offsets) {
     /** The offsets as a value of {@code scan.startup.specific-offsets}. */
-    public String asOption() {
+    String asOption() {
         return offsets.entrySet().stream()
                 .map(next -> "partition:" + next.getKey() + ",offset:" + next.getValue())
                 .collect(Collectors.joining(";"));

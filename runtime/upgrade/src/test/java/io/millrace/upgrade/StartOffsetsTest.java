@@ -1,4 +1,4 @@
-package io.millrace.app.pipeline;
+package io.millrace.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

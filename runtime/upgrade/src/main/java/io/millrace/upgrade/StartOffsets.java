@@ -1,9 +1,8 @@
-package io.millrace.app.pipeline;
+package io.millrace.upgrade;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
-import io.millrace.connect.kafka.TopicPosition;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.io.IOException;
@@ -13,12 +12,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Where the sources of a pipeline start when it has come back from a job of Flink SQL. Only earlier releases write them. They are kept in {@code start-offsets.json} in the pipeline's
+ * Where the sources of a pipeline start when it has come back from a job of Flink SQL.  They are kept in {@code start-offsets.json} in the pipeline's
  * folder until it has a snapshot. They cannot be part of the stored plan, whose text names the state.
  *
  * @param tables by name
  */
-public record StartOffsets(int version, Map<String, TopicPosition> tables) {
+record StartOffsets(int version, Map<String, TopicPosition> tables) {
     private static final int VERSION = 1;
     private static final String FILE = "start-offsets.json";
     private static final Pattern WITHOUT_STATE = Pattern.compile(
