@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.names.ProjectNames;
@@ -9,6 +10,7 @@ import io.millrace.planner.tables.FileTables;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
@@ -33,6 +35,18 @@ public final class Planner {
      * @throws SqlError where the script is wrong, at its place
      */
     public static PlannedScript plan(Script written, PlannerOptions given) {
+        try {
+            return planOrLoad(written, given);
+        } catch (SqlError e) {
+            if (Thread.currentThread()
+                    .isInterrupted()) { // Callers remember a SqlError, and this one says nothing about the script.
+                throw new MillraceException(ErrorCode.UNAVAILABLE, "Planning was interrupted", null, e);
+            }
+            throw e;
+        }
+    }
+
+    private static PlannedScript planOrLoad(Script written, PlannerOptions given) {
         Script script = withClientTypes(ProjectNames.alone(written));
         given.files().configure(settings(script.statements()));
         PlannerOptions options = given.withFiles(given.files().once());

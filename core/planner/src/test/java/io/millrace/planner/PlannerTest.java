@@ -1,12 +1,16 @@
 package io.millrace.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +70,24 @@ class PlannerTest {
                         "shop.sql:14:1 default_catalog.default_database.totals",
                         "shop.sql:16:3 default_catalog.default_database.printed",
                         "shop.sql:17:3 default_catalog.default_database.printed");
+    }
+
+    @Test
+    void anInterruptionIsNotAnErrorOfTheScript() {
+        Script script = Script.of(
+                "f.sql",
+                "CREATE FUNCTION f(n INT) RETURNS INT LANGUAGE python AS 'return n';" + SCRIPT.replace("${RATE}", "7"));
+
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(
+                            () -> Planner.plan(script, PlannerOptions.defaults().withCacheDirectory(null)))
+                    .isNotInstanceOf(SqlError.class)
+                    .isInstanceOfSatisfying(
+                            MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+        } finally {
+            var unused = Thread.interrupted();
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.millrace.planner.errors;
 
 import io.millrace.base.Causes;
 import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.optimizer.logical.Place;
 import io.millrace.optimizer.logical.PlanningException;
@@ -80,6 +81,15 @@ public final class ErrorTranslation {
                 return placed;
             }
             return refused(refusal, statement);
+        } else if (failure instanceof MillraceException passing
+                && passing.code().owner() == ErrorCode.Owner.OPERATOR) {
+            return error(
+                    passing.code(),
+                    statement,
+                    statement.position(target(statement)),
+                    String.valueOf(passing.getMessage()),
+                    passing.hint(),
+                    passing);
         }
         List<String> messages = messages(failure);
         return SyntaxErrors.translate(messages, statement, failure)
