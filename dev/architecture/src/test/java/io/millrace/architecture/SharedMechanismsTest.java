@@ -87,7 +87,6 @@ class SharedMechanismsTest {
         assertThat(callers("java.nio.channels.FileChannel", "tryLock", "lock"))
                 .containsOnly(
                         "FolderLock",
-                        "FolderClaim", // a standby waits for the lock
                         "FollowedFolder", // takes a shared lock
                         "CommitRecords"); // locks its log, which it writes without an interruptible channel
     }
