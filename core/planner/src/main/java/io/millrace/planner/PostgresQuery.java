@@ -14,6 +14,7 @@ import io.millrace.planner.postgres.Binder;
 import io.millrace.planner.postgres.BoundQuery;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.catalog.PlainTable;
+import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.text.SqlError;
@@ -127,7 +128,20 @@ final class PostgresQuery {
                 map(
                         first.order(),
                         key -> new SortField(all.indexOf(key.column()), key.isAscending(), key.nullIsLast())),
-                Long.MAX_VALUE);
+                limit(syntax.query()));
+    }
+
+    /** The plan has the limit too. This one tells a client when a query over unbounded input has given all its rows. */
+    private static long limit(Query query) {
+        if (query instanceof Query.With with) {
+            return limit(with.query());
+        }
+        return query instanceof Query.Sorted sorted
+                        && !sorted.keepsTies()
+                        && sorted.limit() instanceof Expr.Literal count
+                        && count.text().matches("\\d{1,10}")
+                ? Long.parseLong(count.text())
+                : Long.MAX_VALUE;
     }
 
     /** Of an INSERT. */
