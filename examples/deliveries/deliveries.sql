@@ -1,7 +1,5 @@
 -- When each vehicle will arrive, from its positions and its timetable: millrace demo deliveries
 
-SET 'table.sql-dialect' = 'postgres';
-
 CREATE TABLE positions (
   vehicle   int,
   trip      int NOT NULL,
@@ -32,7 +30,7 @@ CREATE VIEW distances AS
 SELECT /*+ STATE_TTL('p' = '1h') */ p.trip, route, vehicle, seen_at, stop, due_at, destination, due_at_destination,
        111195 * SQRT(POWER(p.latitude - t.latitude, 2) + POWER((p.longitude - t.longitude) * COS(RADIANS(p.latitude)), 2)) AS metres
 FROM positions AS p JOIN timetable AS t ON t.trip = p.trip;
-SET 'table.sql-dialect' = 'postgres';
+RESET 'table.sql-dialect';
 
 -- The stop that each trip was last seen at, and how late it was there. A vehicle that is early will wait. The destination
 -- does not count, since vehicles stand there until their next trip.

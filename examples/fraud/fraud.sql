@@ -3,8 +3,6 @@
 -- The demo reads the view training_rows over January to June, trains the two models, and then replays July and August.
 -- Variables: MODELS (folder of the ONNX files), BOUNDS (options that make the stream end).
 
-SET 'table.sql-dialect' = 'postgres';
-
 -- A payment, and a day later the bank's verdict on it. Times rise strictly in this topic, so the watermark waits for nothing.
 CREATE TABLE card_events (
   kind        text,

@@ -2,7 +2,6 @@
 --
 --   Order (Java, made-up orders) → orders → Payment (Node.js, payment/service.js) → payments → Notification (this file) → notifications
 
-SET 'table.sql-dialect' = 'postgres';
 SET 'table.exec.state.ttl' = '7 d';
 
 CREATE TABLE orders (

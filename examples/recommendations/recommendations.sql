@@ -1,7 +1,5 @@
 -- Three pages for each visitor, from their last clicks and where others went from there: millrace demo recommendations
 
-SET 'table.sql-dialect' = 'postgres';
-
 CREATE TABLE clicks (
   visitor    int NOT NULL,
   page       text NOT NULL,

@@ -2,8 +2,6 @@
 --
 -- Variables: BROKER (bootstrap servers), DATA (this folder), BOUNDS (options that make the stream end).
 
-SET 'table.sql-dialect' = 'postgres';
-
 -- A window's row is final when it comes, so no sink has to keep rows to restore an order.
 SET 'table.exec.sink.upsert-materialize' = 'NONE';
 

@@ -1,6 +1,5 @@
 -- Sales of shops whose tills are of different age. Each event names the schema that it was written with, so a new column is
 -- there when new tills write it, and null in what the others write: nothing stops, nobody waits for anybody.
-SET 'table.sql-dialect' = 'postgres';
 
 CREATE TABLE sales (
   id bigint,

@@ -1,6 +1,5 @@
 -- Orders live in PostgreSQL, clicks come through Kafka. Whoever helps customers on the phone searches both in one index, and sees an order
 -- as it is now, with how often its customer had looked at the product.
-SET 'table.sql-dialect' = 'postgres';
 
 CREATE TABLE orders (
   id bigint,

@@ -1,7 +1,5 @@
 -- Patterns of logins in the raw lines of a host's auth.log: millrace demo security
 
-SET 'table.sql-dialect' = 'postgres';
-
 CREATE TABLE auth_log (
   number    bigint,
   logged_at timestamp(3),

@@ -1,7 +1,5 @@
 -- Readings that a sensor has never come near before: millrace demo sensors
 
-SET 'table.sql-dialect' = 'postgres';
-
 -- Clocks of sensors repeat and jump back, so readings count in the order in which they arrive.
 CREATE TABLE readings (
   sensor      text NOT NULL,

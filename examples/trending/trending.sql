@@ -2,8 +2,6 @@
 --
 -- The data, tweets about ten companies in each five minutes, is in ../sensors/nab/realTweets; its licence is in ../sensors.
 
-SET 'table.sql-dialect' = 'postgres';
-
 CREATE TABLE mentions (
   topic      text NOT NULL,
   tweets     bigint,

@@ -1,5 +1,4 @@
 -- A newer one, with other columns in another order.
-SET 'table.sql-dialect' = 'postgres';
 
 CREATE TABLE sales (country text, voucher text, amount numeric(10, 2), id bigint) WITH (
   connector = 'kafka',

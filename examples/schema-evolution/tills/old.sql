@@ -1,5 +1,4 @@
 -- A till that knows no vouchers.
-SET 'table.sql-dialect' = 'postgres';
 
 CREATE TABLE sales (id bigint, country text, amount numeric(10, 2)) WITH (
   connector = 'kafka',

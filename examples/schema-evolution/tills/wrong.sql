@@ -1,5 +1,4 @@
 -- One that counts in floating point. The registry refuses it: nobody could add its sales to the others.
-SET 'table.sql-dialect' = 'postgres';
 
 CREATE TABLE sales (id bigint, country text, amount float8) WITH (
   connector = 'kafka',

@@ -1,4 +1,4 @@
-"""What PythonClientsTest does with pandas and SQLAlchemy in the project of 'millrace init --dialect postgres'."""
+"""What PythonClientsTest does with pandas and SQLAlchemy in the project of 'millrace init'."""
 import decimal
 import sys
 

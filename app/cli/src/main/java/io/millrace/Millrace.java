@@ -12,6 +12,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.registry.http.RegistryOptions;
 import io.millrace.server.project.StandardPorts;
@@ -58,6 +59,7 @@ public final class Millrace implements AutoCloseable {
         port = StandardPorts.freePort();
         registryPort = StandardPorts.freePort();
         variables = new HashMap<>(Map.of(BROKER, address(), REGISTRY, "http://localhost:" + registryPort));
+        variables.putAll(SqlDialect.DEFAULT.asVariables());
         variables.putAll(given);
         runtime = PipelineRuntime.create(address(), terminal);
         runner = new StatementRunner(
@@ -73,7 +75,7 @@ public final class Millrace implements AutoCloseable {
         return start(Map.of());
     }
 
-    /** @param variables values of {@code ${NAME}} in the SQL */
+    /** @param variables values of {@code ${NAME}} in the SQL. With {@code table.sql-dialect} as {@code flink}, it is in Flink's dialect */
     public static Millrace start(Map<String, String> variables) {
         return new Millrace(variables);
     }

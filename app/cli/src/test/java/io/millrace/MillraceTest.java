@@ -29,7 +29,7 @@ class MillraceTest {
                 CREATE TABLE fares AS SELECT kind, SUM(fare) AS fares FROM rides GROUP BY kind;
                 """);
 
-        try (Millrace millrace = Millrace.start()) {
+        try (Millrace millrace = Millrace.start(Map.of("table.sql-dialect", "flink"))) {
             millrace.run(file);
 
             assertThat(millrace.query("SELECT kind, fares FROM fares ORDER BY fares DESC"))

@@ -169,7 +169,7 @@ public final class ClassArchive {
                 up.post("/api/sql", Map.of("sql", "SELECT sum(total) FROM totals"));
                 Main.run("status");
             }
-            Main.run("sql", "SELECT n, COUNT(*) FROM (VALUES 1, 2) AS t (n) GROUP BY n");
+            Main.run("sql", "--dialect=flink", "SELECT n, COUNT(*) FROM (VALUES 1, 2) AS t (n) GROUP BY n");
         }
     }
 }

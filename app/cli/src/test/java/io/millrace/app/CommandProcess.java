@@ -102,7 +102,7 @@ public final class CommandProcess implements AutoCloseable {
                 folder,
                 ProcessBuilder.Redirect.PIPE,
                 ProcessBuilder.Redirect.to(folder.resolve("stdout.txt").toFile()),
-                Stream.concat(Stream.of(launcher.toString()), Stream.of(arguments))
+                Stream.concat(Stream.of(launcher.toString()), Stream.of(FlinkDialect.pin(folder, arguments)))
                         .toList(),
                 all);
     }
@@ -111,7 +111,7 @@ public final class CommandProcess implements AutoCloseable {
     static List<String> command(Path folder, Class<?> main, List<String> options, String... arguments) {
         List<String> command = java(folder);
         command.addAll(ClassArchive.options());
-        command.addAll(CheckedServer.command(options, main, arguments));
+        command.addAll(CheckedServer.command(options, main, FlinkDialect.pin(folder, arguments)));
         return command;
     }
 

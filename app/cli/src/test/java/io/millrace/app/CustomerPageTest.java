@@ -54,6 +54,7 @@ class CustomerPageTest {
     @Test
     void thePageFollowsItsRowThroughARestartUntilItsTokenExpires() throws Exception {
         var unused = Chromium.program();
+        FlinkDialect.exempt(folder);
         for (String file : List.of("deliveries.sql", "customers.sql", "customer.html", "timetable.csv.gz")) {
             Files.copy(Path.of("../../examples/deliveries", file), folder.resolve(file));
         }

@@ -17,6 +17,7 @@ import io.millrace.backbone.Topics;
 import io.millrace.flink.job.JobJar;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.testkit.Await;
 import java.net.InetAddress;
@@ -69,6 +70,7 @@ class DeployTest {
     /** The demo, stopped and deployed again on its way, gives the tables that it gives here in one go. */
     @Test
     void aPipelineStopsAndGoesOnWithoutLossOrRepeats() throws Exception {
+        FlinkDialect.exempt(folder);
         String sql = Files.readString(ShopSample.FOLDER.resolve("retail.sql"));
         String file = CommandRun.file(folder, "retail.sql", sql);
         Files.copy(ShopSample.FOLDER.resolve("countries.csv"), folder.resolve("countries.csv"));
@@ -117,7 +119,8 @@ class DeployTest {
     @Test
     @Tag("extended")
     void theExampleInPostgresDialectRuns() throws Exception {
-        for (String name : List.of("millrace.yaml", "sources.sql", "daily_sales.sql")) {
+        FlinkDialect.exempt(folder);
+        for (String name : List.of("sources.sql", "daily_sales.sql")) {
             Files.copy(Path.of("../../examples/webshop", name), folder.resolve(name));
         }
         String order = """
@@ -201,8 +204,13 @@ class DeployTest {
     }
 
     private static PlannedScript plan(PipelineRuntime runtime, String sql, EmbeddedBroker broker) {
-        Map<String, String> variables =
-                Map.of("BROKER", broker.bootstrapServers(), "DATA", ShopSample.FOLDER.toString());
+        Map<String, String> variables = Map.of(
+                "BROKER",
+                broker.bootstrapServers(),
+                "DATA",
+                ShopSample.FOLDER.toString(),
+                SqlDialect.KEY,
+                SqlDialect.DEFAULT.toString());
         return runtime.plan(Script.read(List.of(new SqlFile("retail.sql", sql)), variables));
     }
 

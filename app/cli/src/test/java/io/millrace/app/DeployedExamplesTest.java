@@ -139,6 +139,7 @@ class DeployedExamplesTest {
 
     private static Path copy(String name, Path parent) throws IOException {
         Path folder = Files.createDirectories(parent.resolve(name));
+        FlinkDialect.exempt(folder);
         try (Stream<Path> files = Files.list(EXAMPLES.resolve(name))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Files.copy(file, folder.resolve(file.getFileName()));

@@ -47,6 +47,7 @@ class EarlierReleaseJobTest {
                 "receipts.sql",
                 CHECKPOINTS
                         + "CREATE MATERIALIZED VIEW receipts AS SELECT shop, COUNT(*) AS n FROM sales GROUP BY shop");
+        FlinkDialect.exempt(folder);
         try (FlinkProcesses flink = FlinkProcesses.start(state);
                 EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort())) {
             String brokers = broker.bootstrapServers();

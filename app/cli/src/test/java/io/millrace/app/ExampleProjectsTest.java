@@ -39,6 +39,7 @@ class ExampleProjectsTest {
     @Test
     @Tag("slow")
     void theLayeredExampleServesWhatDuckDbComputes(@TempDir Path folder) throws Exception {
+        FlinkDialect.exempt(folder);
         try (Stream<Path> files = Files.list(EXAMPLES.resolve("buses"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Files.copy(file, folder.resolve(file.getFileName()));

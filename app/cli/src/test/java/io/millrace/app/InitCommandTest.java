@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,20 +13,23 @@ class InitCommandTest {
     @TempDir
     Path folder;
 
+    @BeforeEach
+    void chooseNothing() {
+        FlinkDialect.exempt(folder);
+    }
+
     @Test
-    void theNewProjectPassesCheckAndTest() {
+    void theNewProjectInFlinksDialectPassesCheckAndTest() {
         TestProjectFolder project = new TestProjectFolder(folder.resolve("new/shop"));
-        assertThat(project.run("init").exitCode()).isZero();
+        assertThat(project.run("init", "--dialect=flink").exitCode()).isZero();
         assertThat(project.run("check").exitCode()).isZero();
         assertThat(project.run("test").out()).endsWith("2 passed, 0 failed\n");
     }
 
     @Test
-    void aProjectInPostgresDialectUsesItEverywhere() throws IOException {
+    void theNewProjectUsesPostgresDialectEverywhere() throws IOException {
         TestProjectFolder project = new TestProjectFolder(folder);
-        assertThat(CommandRun.of("init", folder.toString(), "--dialect", "postgres")
-                        .exitCode())
-                .isZero();
+        assertThat(CommandRun.of("init", folder.toString()).exitCode()).isZero();
         project.with("sources.sql", project.read("sources.sql").replace("topic = 'orders'", "topic = '${TOPIC}'"));
 
         assertThat(project.run("test").out()).endsWith("2 passed, 0 failed\n");

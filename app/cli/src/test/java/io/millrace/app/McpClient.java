@@ -89,7 +89,7 @@ final class McpClient implements AutoCloseable {
             System.setIn(relay.getInputStream());
             System.setOut(
                     new PrintStream(new BufferedOutputStream(relay.getOutputStream()), false, StandardCharsets.UTF_8));
-            Main.run(arguments);
+            Main.run(FlinkDialect.pin(Path.of(""), arguments));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {

@@ -124,13 +124,14 @@ class MigrationTest {
 
     @Test
     void planReadsAFolderThatIsNotMigratedOrSaysWhyNot() throws IOException {
-        UpgradeTest.unzip("project-58da9967.zip", folder);
+        UpgradeTest.unzip("project-58da9967.zip", FlinkDialect.exempt(folder));
         UpgradeTest.unzip("project-c78e0081.zip", other);
 
         assertThat(CommandRun.of("plan", "--folder=" + folder).out())
                 .contains("kept_units: changes; no decision is needed", "expired_units: needs a decision")
                 .doesNotContain("sale_counts");
         assertThat(folder.resolve(".millrace/broker/format")).doesNotExist();
+        assertThat(folder.resolve("millrace.yaml")).doesNotExist();
         CommandRun refused = CommandRun.of("plan", "--folder=" + other);
         assertThat(refused.exitCode()).isNotZero();
         assertThat(refused.out() + refused.err()).contains("Start 'millrace up' once");

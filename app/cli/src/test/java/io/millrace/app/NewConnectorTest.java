@@ -42,7 +42,7 @@ class NewConnectorTest {
 
     @Test
     void aBoundedSourceCanBeQueriedAndSorted() throws Exception {
-        try (Millrace millrace = Millrace.start()) {
+        try (Millrace millrace = Millrace.start(FlinkDialect.VARIABLES)) {
             millrace.execute("CREATE TABLE ledger (n BIGINT) WITH ('connector' = 'ledger')");
             assertThat(millrace.query("SELECT n FROM ledger ORDER BY n"))
                     .isEqualTo(List.of(Map.of("n", 1L), Map.of("n", 2L), Map.of("n", 3L)));
@@ -51,7 +51,7 @@ class NewConnectorTest {
 
     @Test
     void aLookupTableDoesNotMakeAQueryUnbounded() throws Exception {
-        try (Millrace millrace = Millrace.start()) {
+        try (Millrace millrace = Millrace.start(FlinkDialect.VARIABLES)) {
             millrace.execute("""
                     CREATE TABLE ledger (n BIGINT, id AS CAST(n AS INT), seen AS PROCTIME()) WITH ('connector' = 'ledger');
                     CREATE TABLE capitals (name STRING, id INT) WITH ('connector' = 'capitals');
@@ -79,7 +79,7 @@ class NewConnectorTest {
 
     @Test
     void aFeedGetsTheBrokerThatItNeeds() throws Exception {
-        try (Millrace millrace = Millrace.start()) {
+        try (Millrace millrace = Millrace.start(FlinkDialect.VARIABLES)) {
             millrace.execute("CREATE TABLE gauge (n BIGINT) WITH ('connector' = 'gauge')");
             assertThat(millrace.query("SELECT n FROM gauge LIMIT 1")).isEqualTo(List.of(Map.of("n", 7L)));
         }

@@ -169,7 +169,7 @@ class RegistryFormatsTest {
         CommandRun schema = CommandRun.of("schema", "described", "--registry", registry.url());
 
         assertThat(schema.out())
-                .contains("`id` BIGINT", "`seen` TIMESTAMP_LTZ(3)", "`tags` ARRAY<", "'format' = 'protobuf-confluent'");
+                .contains("id bigint", "seen timestamptz(3)", "tags text[]", "format = 'protobuf-confluent'");
     }
 
     @Test

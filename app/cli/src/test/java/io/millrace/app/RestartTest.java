@@ -57,7 +57,7 @@ class RestartTest {
             server.execute("CREATE TABLE lakes (name text PRIMARY KEY, depth int);"
                     + " INSERT INTO lakes VALUES ('Inari', 92), ('Saimaa', 85)");
             String table = "CREATE TABLE lakes (name STRING, depth INT) WITH (" + jdbc(server, "lakes") + ");";
-            try (Millrace millrace = Millrace.start()) {
+            try (Millrace millrace = Millrace.start(FlinkDialect.VARIABLES)) {
                 millrace.execute(table);
                 assertThat(millrace.query("SELECT name FROM lakes ORDER BY depth"))
                         .isEqualTo(List.of(Map.of("name", "Saimaa"), Map.of("name", "Inari")));

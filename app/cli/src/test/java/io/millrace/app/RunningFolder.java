@@ -51,7 +51,7 @@ public final class RunningFolder implements AutoCloseable {
 
     /** Returns when enough pipelines have started, or failed to. */
     RunningFolder(Path folder, LongPredicate areEnough, String... options) throws Exception {
-        this(folder, Main::run, areEnough, options);
+        this(folder, arguments -> Main.run(FlinkDialect.pin(folder, arguments)), areEnough, options);
     }
 
     /** The same in a child JVM, which {@link #close} kills with SIGKILL. */

@@ -34,6 +34,7 @@ class SearchExampleTest {
     @ValueSource(booleans = {false, true})
     void changesOfTheDatabaseArriveInTheIndex(boolean isDeployed) throws Exception {
         Path project = Files.createDirectory(folder.resolve("search"));
+        FlinkDialect.exempt(folder);
         Files.copy(EXAMPLE.resolve("orders.sql"), project.resolve("orders.sql"));
         try (SearchEngine search = OpenSearchServer.start();
                 PostgresServer postgres = PostgresServer.start("wal_level=logical");

@@ -36,6 +36,9 @@ record SecuredSample(Path sample, Path project, Path secure) {
             try (RunningFolder up = RunningFolder.inChildJvm(project, PIPELINES, all.toArray(String[]::new));
                     PortScript port = new PortScript("jdbc:" + up.place().sql())) {
                 hasItsRows(up);
+                assertThat(project.resolve("database.sql"))
+                        .content()
+                        .doesNotContain("scan.collations", "scan.infinity");
                 assertThat(Files.getPosixFilePermissions(FolderClaim.marks(project)))
                         .isEqualTo(PosixFilePermissions.fromString("rwx------"));
                 hasItsRights(up, port);

@@ -27,7 +27,7 @@ class TemporaryFilesTest {
     /** Runs a query, and waits to be killed. */
     public static final class Victim {
         public static void main(String[] arguments) throws IOException {
-            Main.run("sql", "SELECT 1");
+            Main.run("sql", "--dialect=flink", "SELECT 1");
             System.gc();
             System.out.println("ready");
             System.exit(System.in.read());

@@ -26,6 +26,7 @@ import org.apache.commons.lang3.function.FailableFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,13 @@ class UpgradeTest {
     /** The events of the keyed sink that have been verified. */
     private final List<String> delivered = new ArrayList<>();
 
+    /** The migration has to name their dialect. */
+    @BeforeEach
+    void chooseNothing() {
+        FlinkDialect.exempt(folder);
+        FlinkDialect.exempt(draft);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aKilledFolderOfC78e0081ResumesRollsBackAndRewinds(boolean isKilledWhileMigrating) throws Exception {
@@ -64,7 +72,7 @@ class UpgradeTest {
                 pipeline.resolve(Files.readAllLines(pipeline.resolve("current")).get(0)));
         if (isKilledWhileMigrating) {
             killAt("manifest migrated", 0);
-            killAt("plan migrated", ProjectFormat.CURRENT - 1);
+            killAt("plan migrated", 3);
         }
 
         try (RunningFolder up = new RunningFolder(folder, PIPELINES)) {

@@ -154,7 +154,9 @@ class NexmarkKillTest {
         Path script = folder.resolve(name + ".sql");
         Files.writeString(script, script(name, life));
         Path state = Files.createDirectories(folder.resolve(name)).resolve("state");
-        return new String[] {"run", script.toString(), "--state", state.toString(), "--broker", broker};
+        return new String[] {
+            "run", script.toString(), "--dialect=flink", "--state", state.toString(), "--broker", broker
+        };
     }
 
     private static String script(String name, Life life) throws IOException {

@@ -124,7 +124,7 @@ final class SqlCorpus {
             List<String> expected = directives(file, "-- expect: ");
             commands.add(new Command(
                     "run/" + file.getFileName(),
-                    List.of("run", file.toString(), "-D", "OUTPUT=" + scratch.resolve("output")),
+                    List.of("run", file.toString(), "--dialect=flink", "-D", "OUTPUT=" + scratch.resolve("output")),
                     expected));
         }
     }
@@ -139,6 +139,9 @@ final class SqlCorpus {
     private void explain(String name, List<Path> files, String... variables) {
         List<String> arguments = new ArrayList<>(List.of("explain"));
         files.forEach(file -> arguments.add(file.toString()));
+        if (!name.startsWith("examples/")) {
+            arguments.add("--dialect=flink");
+        }
         Stream.of(variables).forEach(variable -> arguments.addAll(List.of("-D", variable)));
         commands.add(new Command(name, arguments, List.of("Sink(")));
     }

@@ -7,6 +7,7 @@ import io.millrace.app.backup.SharedCatalogKey;
 import io.millrace.app.backup.StateStore;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.LeaderGate;
@@ -51,6 +52,11 @@ final class BackupOptions {
                     "With an external broker: also keep the state of pipelines here, so that another machine can resume."
                             + " A folder or s3://BUCKET/PREFIX.")
     private @Nullable String stateStore;
+
+    /** The format of the state in the state store; the current one if there is none. */
+    int storedFormat(Path project) {
+        return stateStore == null ? ProjectFormat.CURRENT : StateStore.formatAt(resolve(project, stateStore));
+    }
 
     boolean hasStateStore() {
         return stateStore != null;

@@ -16,6 +16,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.registry.http.RegistryOptions;
 import io.millrace.serve.ServeOptions;
 import io.millrace.serve.http.HttpAddress;
@@ -130,6 +131,8 @@ final class DemoCommand implements Callable<Integer> {
                     SqlService sql = sqlPort.open(address, serving, terminal);
                     RetailReplay replay = new RetailReplay(data, kafka.bootstrapServers(), factor, years)) {
                 Map<String, String> variables = Map.of(
+                        SqlDialect.KEY,
+                        SqlDialect.DEFAULT.toString(),
                         LogOptions.VARIABLE,
                         kafka.bootstrapServers(),
                         "DATA",

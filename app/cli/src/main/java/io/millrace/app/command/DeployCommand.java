@@ -217,6 +217,10 @@ final class DeployCommand implements Callable<Integer> {
     private JobDeployer.Target target(Path folder, String name, boolean isProject, Addresses addresses) {
         ParseResult up = ServiceSettings.parsed(folder);
         ProjectZone.adopt(ServiceSettings.zone(up));
+        UpCommand settings = ServiceSettings.commandOf(up);
+        if (!settings.hasEarlierData()) {
+            settings.layout(null).recordFormatIfNew();
+        }
         List<String> runFolders = new ArrayList<>(up.matchedOptionValue("--run-folders", List.<String>of()));
         Set<String> files = new TreeSet<>();
         for (Path each : isProject ? List.<Path>of() : script.files()) {

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -30,14 +29,13 @@ import picocli.CommandLine.Parameters;
         description = "Create a project: a small example, or one that reads your database. No file is overwritten.",
         mixinStandardHelpOptions = true)
 final class InitCommand implements Callable<Integer> {
-    private static final List<String> FILES =
-            List.of("sources.sql", "paid_orders.sql", "revenue.sql", "access.sql", "tests/revenue.sql");
-
     private static final String SETTINGS = "millrace.yaml";
+    private static final List<String> FILES =
+            List.of(SETTINGS, "sources.sql", "paid_orders.sql", "revenue.sql", "access.sql", "tests/revenue.sql");
     private static final String DATABASE = "database.sql";
 
     /** The other files are valid in both dialects. */
-    private static final List<String> OF_POSTGRES = List.of(SETTINGS, "sources.sql");
+    private static final List<String> BY_DIALECT = List.of(SETTINGS, "sources.sql");
 
     @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "Where to create it. Default: the current folder.")
     private Path folder = Path.of(".");
@@ -45,8 +43,8 @@ final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--dialect",
             paramLabel = "flink|postgres",
-            description = "The project's SQL dialect. Default: flink, and postgres with --from.")
-    private @Nullable SqlDialect dialect;
+            description = "The project's SQL dialect. Default: postgres.")
+    private SqlDialect dialect = SqlDialect.DEFAULT;
 
     @Option(
             names = "--from",
@@ -83,11 +81,8 @@ final class InitCommand implements Callable<Integer> {
             throw new MillraceException(
                     ErrorCode.USAGE, "--schema, --table and --views need a database", "Name it with --from.", null);
         }
-        List<String> files = dialect == SqlDialect.POSTGRES
-                ? Stream.concat(Stream.of(SETTINGS), FILES.stream()).toList()
-                : FILES;
-        requireNew(files);
-        copyTemplates(files);
+        requireNew(FILES);
+        copyTemplates(FILES);
         System.err.println("""
 
                 Next, in that folder:
@@ -142,9 +137,8 @@ final class InitCommand implements Callable<Integer> {
         try {
             for (String name : files) {
                 Files.createDirectories(folder.resolve(name).toAbsolutePath().resolveSibling(""));
-                boolean isOwn = files.contains(SETTINGS) && OF_POSTGRES.contains(name);
-                try (InputStream template =
-                        InitCommand.class.getResourceAsStream((isOwn ? "init/postgres/" : "init/") + name)) {
+                String resource = "init/" + (BY_DIALECT.contains(name) ? dialect + "/" : "") + name;
+                try (InputStream template = InitCommand.class.getResourceAsStream(resource)) {
                     Files.copy(Objects.requireNonNull(template, name), folder.resolve(name));
                 }
                 System.out.println(folder.resolve(name).normalize());

@@ -97,7 +97,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private ProjectLayout layout(Restore restore) {
-        UpCommand up = ServiceSettings.up(folder);
+        UpCommand up = ServiceSettings.upOfAnyRelease(folder);
         return up.layout(!restore.hasLog() ? null : data != null ? data : up.configuredData());
     }
 
@@ -113,7 +113,7 @@ final class RestoreCommand implements Callable<Integer> {
         System.out.println(
                 effects.isEmpty() ? "Nothing repeats: no pipeline writes outside the log." : "Outside the backup:");
         effects.forEach(effect -> System.out.println("  " + effect));
-        Path secure = ServiceSettings.up(folder).layout(null).secure();
+        Path secure = ServiceSettings.upOfAnyRelease(folder).layout(null).secure();
         if (!secure.equals(project.secure())) {
             System.out.println(
                     "The users of the backup are in " + project.secure() + ", because " + secure + " is in use.");

@@ -1,5 +1,10 @@
 package io.millrace.app.command;
 
+import io.millrace.app.control.ProjectDialects;
+import io.millrace.app.settings.Settings;
+import io.millrace.planner.catalog.StandaloneScript;
+import io.millrace.planner.text.SqlDialect;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -20,13 +25,13 @@ import picocli.CommandLine.Spec;
         description = "Keep SQL results up to date as events arrive or a database changes.",
         footerHeading = "%nTo begin:%n",
         footer = {
-            "  millrace demo                            See it work",
-            "  millrace init shop --dialect postgres    Create a project",
-            "  millrace up shop                         Run it"
+            "  millrace demo         See it work",
+            "  millrace init shop    Create a project",
+            "  millrace up shop      Run it"
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:done", "1:failed while running", "2:a usage error or a SQL error"})
-public final class RootCommand implements Callable<Integer> {
+public final class RootCommand implements Callable<Integer>, ProjectDialects {
     /** Those that are about all others. */
     private static final Set<Class<?>> OF_ALL = Set.of(CompletionCommand.class, CommandLine.HelpCommand.class);
 
@@ -52,6 +57,11 @@ public final class RootCommand implements Callable<Integer> {
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> CommandList.text());
         (named.isEmpty() ? CommandList.all() : named).forEach(entry -> line.addSubcommand(entry.command()));
         return line;
+    }
+
+    @Override
+    public SqlDialect dialectOf(Path folder) {
+        return SqlDialect.of(ServiceSettings.enter(StandaloneScript.projectOf(Settings.file(folder))));
     }
 
     public boolean isDebug() {

@@ -51,6 +51,7 @@ final class RunCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Terminal terminal = new Terminal();
         Map<String, String> places = log.variables();
+        state.upgradeSettings(script, terminal);
         Script read = script.read(places);
         if (read.statements().stream().anyMatch(statement -> statement.kind().givesRows())) {
             state.refuseFor("these files have queries");

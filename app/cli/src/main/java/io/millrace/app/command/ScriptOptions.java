@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,6 +31,9 @@ final class ScriptOptions {
                     "Value of the variable $${NAME} in the SQL. $${DATA} is the folder of the first file unless defined.")
     private Map<String, String> variables = new LinkedHashMap<>();
 
+    @Mixin
+    private DialectOption dialect = new DialectOption();
+
     Script read(Map<String, String> defaults) {
         return read(files, variables(defaults));
     }
@@ -41,7 +45,7 @@ final class ScriptOptions {
             all.putAll(ServiceSettings.enter(StandaloneScript.projectOf(files.get(0))));
         }
         all.putAll(defaults);
-        all.putAll(variables);
+        all.putAll(givenVariables());
         return all;
     }
 
@@ -56,7 +60,9 @@ final class ScriptOptions {
 
     /** Those that the command sets. */
     Map<String, String> givenVariables() {
-        return variables;
+        Map<String, String> given = new LinkedHashMap<>(dialect.asVariables());
+        given.putAll(variables);
+        return given;
     }
 
     List<Path> files() {

@@ -1,6 +1,8 @@
 package io.millrace.app.command;
 
+import io.millrace.app.pipeline.EarlierFiles;
 import io.millrace.app.settings.Settings;
+import io.millrace.data.MillraceException;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.server.project.FolderClaim;
@@ -11,9 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
@@ -49,8 +53,40 @@ public final class ServiceSettings {
     }
 
     private static Settings read(ParseResult up) {
-        Path folder = ((UpCommand) up.commandSpec().userObject()).folder();
-        return Settings.read(up.commandSpec(), folder, System.getenv(), System.err::println);
+        Path folder = commandOf(up).folder();
+        return read(up, folder, System.getenv(), System.err::println, UpCommand::hasEarlierData);
+    }
+
+    /** @param isEarlier whether the project may still have the settings of an earlier release */
+    private static Settings read(
+            ParseResult up,
+            Path folder,
+            Map<String, String> environment,
+            Consumer<String> warnings,
+            Predicate<UpCommand> isEarlier) {
+        CommandSpec command = up.commandSpec();
+        String text = Settings.text(folder);
+        try {
+            return Settings.read(command, folder, text, environment, warnings);
+        } catch (MillraceException e) {
+            String upgraded = EarlierFiles.load().withoutRetiredSettings(text, Settings.keys(command));
+            Settings earlier = Settings.read(command, folder, upgraded, environment, warnings);
+            // They say where the data is.
+            String[] arguments =
+                    earlier.into(ServiceSettings::fresh, up.originalArgs().toArray(String[]::new));
+            if (!isEarlier.test(commandOf(fresh().parseArgs(arguments).subcommand()))) {
+                throw e;
+            }
+            return earlier;
+        }
+    }
+
+    private static CommandLine fresh() {
+        return new RootCommand().commandLine(COMMAND);
+    }
+
+    static UpCommand commandOf(ParseResult up) {
+        return (UpCommand) up.commandSpec().userObject();
     }
 
     /** The options that {@code millrace up} gets from a folder's settings. */
@@ -59,19 +95,21 @@ public final class ServiceSettings {
     }
 
     static ParseResult parsed(Path folder, Map<String, String> environment, Consumer<String> warnings) {
+        return parsed(folder, environment, warnings, UpCommand::hasEarlierData);
+    }
+
+    private static ParseResult parsed(
+            Path folder, Map<String, String> environment, Consumer<String> warnings, Predicate<UpCommand> isEarlier) {
         Path absolute = folder.toAbsolutePath();
-        Supplier<CommandLine> fresh = () -> new RootCommand().commandLine(COMMAND);
-        Function<ParseResult, Settings> settings =
-                up -> Settings.read(up.commandSpec(), absolute, environment, warnings);
-        return fresh.get()
-                .parseArgs(withSettings(fresh, settings, COMMAND, absolute.toString()))
+        Function<ParseResult, Settings> settings = up -> read(up, absolute, environment, warnings, isEarlier);
+        return fresh().parseArgs(withSettings(ServiceSettings::fresh, settings, COMMAND, absolute.toString()))
                 .subcommand();
     }
 
     /** The dialect and the client types of a project, as variables of its scripts. */
     static Map<String, String> language(ParseResult up) {
-        Map<String, String> variables = new LinkedHashMap<>(
-                up.matchedOptionValue("--dialect", SqlDialect.FLINK).asVariables());
+        Map<String, String> variables =
+                new LinkedHashMap<>(commandOf(up).dialect().asVariables());
         variables.putAll(
                 up.matchedOptionValue(ClientTypesOption.NAME, ClientTypes.TEXT).asVariables());
         return variables;
@@ -84,7 +122,7 @@ public final class ServiceSettings {
                 || Files.isRegularFile(folder.resolve("millrace.yaml"))
                 || FolderClaim.hasRun(folder);
         if (!isProject) {
-            return Map.of();
+            return SqlDialect.DEFAULT.asVariables();
         }
         ParseResult up = parsed(folder);
         ProjectZone.adopt(zone(up));
@@ -92,16 +130,21 @@ public final class ServiceSettings {
     }
 
     static ZoneId zone(ParseResult up) {
-        return ((UpCommand) up.commandSpec().userObject()).zone();
+        return commandOf(up).zone();
     }
 
     /** {@code millrace up} with a folder's settings; it is not run. */
     static UpCommand up(Path folder) {
-        return (UpCommand) parsed(folder).commandSpec().userObject();
+        return commandOf(parsed(folder));
+    }
+
+    /** The same for data that may be an earlier release's, and is not in its usual place. */
+    static UpCommand upOfAnyRelease(Path folder) {
+        return commandOf(parsed(folder, System.getenv(), System.err::println, up -> true));
     }
 
     /** Those of a folder, whatever the command line says. */
     static Settings of(Path folder) {
-        return read(new CommandLine(new UpCommand()).parseArgs(folder.toString()));
+        return read(fresh().parseArgs(COMMAND, folder.toString()).subcommand());
     }
 }

@@ -87,6 +87,9 @@ final class SqlCommand implements Callable<Integer> {
     private boolean isLocal;
 
     @Mixin
+    private DialectOption dialect = new DialectOption();
+
+    @Mixin
     private WorkersOption workers = new WorkersOption();
 
     @Mixin
@@ -152,6 +155,7 @@ final class SqlCommand implements Callable<Integer> {
     private Map<String, String> variables(List<Path> scripts) {
         Map<String, String> all = new LinkedHashMap<>(ScriptOptions.folderOf(scripts));
         all.putAll(ServiceSettings.enter(project));
+        all.putAll(dialect.asVariables());
         all.putAll(variables);
         return all;
     }

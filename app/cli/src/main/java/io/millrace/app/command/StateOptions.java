@@ -15,7 +15,10 @@ import io.millrace.dataflow.ChangedInputException;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.Resumed;
 import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.server.project.FolderClaim;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +46,30 @@ final class StateOptions {
                     ErrorCode.USAGE,
                     "--state is for a pipeline that has to resume where it stopped, and " + reason,
                     "Leave it out.",
+                    null);
+        }
+    }
+
+    /** Has a script keep the dialect in which an earlier release has computed its state. Called before the script is read. */
+    void upgradeSettings(ScriptOptions script, Terminal terminal) {
+        if (folder == null || new PipelineStates(folder, "").pipelines().isEmpty()) {
+            return;
+        }
+        int format = ProjectFormat.within(folder).read();
+        if (format == ProjectFormat.CURRENT || script.givenVariables().containsKey(SqlDialect.KEY)) {
+            return;
+        }
+        Path project = StandaloneScript.projectOf(script.files().get(0));
+        UpCommand up = ServiceSettings.upOfAnyRelease(project);
+        ProjectUpgrade upgrade = new ProjectUpgrade(project, format, up.namedDialect());
+        if (!FolderClaim.hasRun(project) || upgrade.dialect() == up.dialect()) {
+            upgrade.applyToSettings(terminal::say);
+        } else {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "The state in " + folder
+                            + " is an earlier release's, whose default dialect is not that of the project " + project,
+                    "Add --dialect " + upgrade.dialect() + " from now on.",
                     null);
         }
     }

@@ -11,6 +11,7 @@ import io.millrace.app.pipeline.ConnectService;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.SqlService;
@@ -94,8 +95,8 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--dialect",
             paramLabel = "flink|postgres",
-            description = "The SQL dialect of the project's files, tests and 'millrace sql'. Default: flink.")
-    private SqlDialect dialect = SqlDialect.FLINK;
+            description = "The SQL dialect of the project's files, tests and 'millrace sql'. Default: postgres.")
+    private @Nullable SqlDialect dialect;
 
     @Option(
             names = "--time-zone",
@@ -199,8 +200,43 @@ final class UpCommand implements Callable<Integer> {
     @Mixin
     private VerifyOptions verify = new VerifyOptions();
 
+    /** Found once, because the start migrates the data. */
+    private @Nullable ProjectUpgrade upgrade;
+
     Path folder() {
         return folder;
+    }
+
+    SqlDialect dialect() {
+        return upgrade().dialect();
+    }
+
+    /** Null if neither the command line, the environment nor the settings name one. */
+    @Nullable
+    SqlDialect namedDialect() {
+        return dialect;
+    }
+
+    /** Whether an earlier release has written the project's data, here or in its state store. */
+    boolean hasEarlierData() {
+        findAllData();
+        return upgrade().format() < ProjectFormat.CURRENT;
+    }
+
+    private ProjectUpgrade upgrade() {
+        if (upgrade == null) {
+            upgrade = new ProjectUpgrade(folder, layout(existingData()).storedFormat(), dialect);
+        }
+        return upgrade;
+    }
+
+    /** A start also uses the state store, and the current folder if the project's is read-only. */
+    private void findAllData() {
+        Path marks = FolderClaim.marks(folder);
+        boolean isElsewhere = log.given().isPresent() && !Files.isWritable(Files.exists(marks) ? marks : folder);
+        int local = layout(isElsewhere ? FolderClaim.marks(Path.of("")) : existingData())
+                .storedFormat();
+        upgrade = new ProjectUpgrade(folder, Math.min(local, backup.storedFormat(folder)), dialect);
     }
 
     Backups.Settings backupSettings() {
@@ -244,6 +280,8 @@ final class UpCommand implements Callable<Integer> {
         UnconfirmedRestore.requireConfirmed(folder);
         var unused = backupSettings(); // a mistake in them is reported before anything starts
         var unusedToo = verify.settings();
+        findAllData();
+        upgrade().requirePossible();
         alerts.read(this::mayBePipeline, terminal);
         FolderClaim.Place other = standby.predecessor(folder).orElse(null);
         if (other != null) {
@@ -251,7 +289,7 @@ final class UpCommand implements Callable<Integer> {
         }
         HttpAddress address = page.address(folder);
         if (other != null) {
-            Warmup.run(workerCount);
+            Warmup.run(workerCount, dialect());
         }
         try (Leadership leadership = new Leadership(backup, address, terminal);
                 Service service = new Service(said::say, DeployedPipelines.watch(folder));
@@ -285,6 +323,7 @@ final class UpCommand implements Callable<Integer> {
         Terminal terminal = new Terminal();
         Restore.requireFinished(folder);
         ProjectZone.adopt(zone());
+        findAllData();
         try (FolderClaim claim = FolderClaim.take(folder).orElse(null);
                 KafkaLog kafka = log.open(folder, new PageOptions(), terminal);
                 SchemaRegistry schemas =
@@ -314,6 +353,7 @@ final class UpCommand implements Callable<Integer> {
             Said said)
             throws Exception {
         Terminal terminal = said.terminal;
+        upgrade().apply(terminal::say);
         if (claim != null) {
             layout(existingData()).migrateFiles(); // the broker's compaction reads the manifests
         }
@@ -437,6 +477,8 @@ final class UpCommand implements Callable<Integer> {
         if (claim != null) {
             BrokerFolder.recordChoice(folder, kafka.isOwn());
         }
+        layout(claim == null && !kafka.isOwn() ? FolderClaim.marks(Path.of("")) : kafka.dataDirectory())
+                .recordFormatIfNew();
         if (claim != null || kafka.isOwn()) {
             ProjectZone.store(ZoneId.systemDefault(), layout(kafka.dataDirectory()));
         }
@@ -557,7 +599,7 @@ final class UpCommand implements Callable<Integer> {
         all.put(LogOptions.VARIABLE, addresses.log());
         all.put(LogOptions.REGISTRY_VARIABLE, addresses.registry());
         all.put("DATA", folder.toAbsolutePath().normalize().toString());
-        all.putAll(dialect.asVariables());
+        all.putAll(dialect().asVariables());
         all.putAll(clientTypes.value.asVariables());
         all.putAll(variables);
         return all;

@@ -10,6 +10,7 @@ import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.service.Service;
 import io.millrace.base.FileTrees;
 import io.millrace.base.HttpClients;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.serve.ServeOptions;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.server.project.Project;
@@ -20,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -31,6 +33,7 @@ final class Warmup {
     private static final Duration START_LIMIT = Duration.ofSeconds(20);
     private static final int STARTS = 2;
 
+    /** Valid in both dialects. */
     private static final String SQL = """
             CREATE TABLE numbers (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '100', 'fields.n.max' = '9');
             CREATE TABLE heard (n INT) WITH ('connector' = 'kafka', 'topic' = 'heard', 'format' = 'json',
@@ -41,21 +44,24 @@ final class Warmup {
 
     private Warmup() {}
 
-    static void run(int workers) throws IOException, InterruptedException {
+    static void run(int workers, SqlDialect dialect) throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("millrace-rehearsal");
         Terminal terminal = new Terminal(false);
         try (KafkaLog kafka = KafkaLog.embedded(folder.resolve("log"), 0, terminal)) {
             Path project = Files.createDirectory(folder.resolve("project"));
             Files.writeString(project.resolve("rehearsal.sql"), SQL);
             for (int i = 0; i < STARTS; i++) {
-                start(project, kafka.bootstrapServers(), workers, terminal);
+                start(project, kafka.bootstrapServers(), workers, dialect, terminal);
             }
         } finally {
             FileTrees.delete(folder);
         }
     }
 
-    private static void start(Path project, String broker, int workers, Terminal terminal) throws InterruptedException {
+    private static void start(Path project, String broker, int workers, SqlDialect dialect, Terminal terminal)
+            throws InterruptedException {
+        Map<String, String> variables = new HashMap<>(dialect.asVariables());
+        variables.put(LogOptions.VARIABLE, broker);
         Service service = new Service((pipeline, text) -> {});
         try (PipelineRuntime runtime = PipelineRuntime.create(broker, terminal);
                 Serving serving = Serving.start(
@@ -70,9 +76,7 @@ final class Warmup {
                 PipelineStates states =
                         new PipelineStates(project.resolve("pipelines"), new Addresses(broker, ""), false);
                 service.start(
-                        new Project(project, Map.of(LogOptions.VARIABLE, broker), broker, true, workers, states),
-                        runtime,
-                        serving.tables());
+                        new Project(project, variables, broker, true, workers, states), runtime, serving.tables());
                 service.awaitStarted(START_LIMIT);
                 serving.awaitCurrent(START_LIMIT);
                 read(serving.url() + "/api/tables/counted");

@@ -8,11 +8,13 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.server.project.FolderClaim;
 import io.millrace.server.project.StandardPorts;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** {@code millrace schema}: a topic's schema as the statement that reads it. */
 @Command(
@@ -46,6 +49,9 @@ public final class SchemaCommand implements Callable<Integer> {
                     "The schema registry. Default: that of the running millrace up, or http://localhost:8081 outside a project.")
     private @Nullable String url;
 
+    @ParentCommand
+    private @Nullable ProjectDialects dialects;
+
     @Mixin
     private BrokerTarget broker = new BrokerTarget();
 
@@ -57,17 +63,18 @@ public final class SchemaCommand implements Callable<Integer> {
             registry.subjects().forEach(System.out::println);
             return 0;
         }
+        SqlDialect dialect = Objects.requireNonNull(dialects).dialectOf(broker.folder());
         String subject;
         try {
             subject = subject(name, registry);
         } catch (MillraceException e) {
-            System.out.print(TableStatement.ofJson(name, inferredColumns(name, e)));
+            System.out.print(TableStatement.ofJson(name, inferredColumns(name, e), dialect));
             return 0;
         }
         RegisteredSchema schema = latest(subject, registry, options).orElseThrow();
         String topic = subject.endsWith(VALUE) ? subject.substring(0, subject.length() - VALUE.length()) : subject;
         Optional<RegisteredSchema> key = latest(topic + "-key", registry, options);
-        System.out.print(TableStatement.of(topic, schema, key));
+        System.out.print(TableStatement.of(topic, schema, key, dialect));
         return 0;
     }
 

@@ -16,6 +16,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableQuery;
@@ -153,6 +154,8 @@ public final class UseCaseRun implements AutoCloseable {
         return Script.read(
                 List.of(new SqlFile(sqlFile().toString(), Files.readString(sqlFile()))),
                 Map.of(
+                        SqlDialect.KEY,
+                        SqlDialect.DEFAULT.toString(),
                         "BROKER",
                         stage.broker(),
                         "DATA",

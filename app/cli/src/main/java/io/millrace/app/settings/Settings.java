@@ -2,6 +2,8 @@ package io.millrace.app.settings;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,6 +39,44 @@ public final class Settings {
      */
     public static Settings read(
             CommandSpec command, Path folder, Map<String, String> environment, Consumer<String> warnings) {
+        return read(command, folder, text(folder), environment, warnings);
+    }
+
+    /** The same with this text in place of the file's. */
+    public static Settings read(
+            CommandSpec command, Path folder, String text, Map<String, String> environment, Consumer<String> warnings) {
+        Map<String, OptionSpec> options = options(command);
+        Settings settings = new Settings(options);
+        settings.take(SettingsFile.read(file(folder), text, options));
+        settings.take(SettingsEnvironment.read(environment, options, warnings));
+        return settings;
+    }
+
+    public static Path file(Path folder) {
+        return folder.resolve(SettingsFile.NAME).normalize();
+    }
+
+    /** The text of a folder's file; empty if there is none. */
+    public static String text(Path folder) {
+        Path file = file(folder);
+        try {
+            return Files.exists(file) ? Files.readString(file) : "";
+        } catch (IOException e) {
+            throw new MillraceException(ErrorCode.USAGE, file + " cannot be read: " + e.getMessage(), null, e);
+        }
+    }
+
+    /** The keys of a command's settings. */
+    public static Set<String> keys(CommandSpec command) {
+        return options(command).keySet();
+    }
+
+    /** Whether the file or the environment has a value for a key. */
+    public boolean has(String key) {
+        return byName.containsKey(key);
+    }
+
+    private static Map<String, OptionSpec> options(CommandSpec command) {
         Map<String, OptionSpec> options = new LinkedHashMap<>();
         for (OptionSpec option : command.options()) {
             boolean isAboutTheCall = option.usageHelp() || option.versionHelp() || option.inherited();
@@ -44,10 +84,7 @@ public final class Settings {
                 options.put(Setting.key(option), option);
             }
         }
-        Settings settings = new Settings(options);
-        settings.take(SettingsFile.read(folder, options));
-        settings.take(SettingsEnvironment.read(environment, options, warnings));
-        return settings;
+        return options;
     }
 
     /** In the place of what was there by these names. */

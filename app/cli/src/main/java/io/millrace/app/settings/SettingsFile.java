@@ -3,9 +3,7 @@ package io.millrace.app.settings;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,26 +39,20 @@ final class SettingsFile {
     }
 
     /**
-     * What the file says; nothing if there is none.
+     * What a file with this text says.
      *
      * @param options by their keys
      */
-    static List<Setting> read(Path folder, Map<String, OptionSpec> options) {
-        Path file = folder.resolve(NAME).normalize();
-        if (!Files.exists(file)) {
-            return List.of();
-        }
+    static List<Setting> read(Path file, String text, Map<String, OptionSpec> options) {
         SettingsFile settings = new SettingsFile(file, options);
-        try (Reader text = Files.newBufferedReader(file)) {
-            Node root = new Yaml().compose(text);
+        try {
+            Node root = new Yaml().compose(new StringReader(text));
             if (root != null && !Tag.NULL.equals(root.getTag())) {
                 settings.readGroup(root, "");
             }
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark();
             throw settings.wrong(mark, String.valueOf(e.getProblem()), "The file must be YAML, such as 'port: 9090'.");
-        } catch (IOException e) {
-            throw new MillraceException(ErrorCode.USAGE, file + " cannot be read: " + e.getMessage(), null, e);
         }
         return settings.found;
     }

@@ -69,9 +69,7 @@ class RetailCutsTest {
     static void planAndRunOnce() throws Exception {
         System.setProperty("millrace.bootstrap.servers", "localhost:9092");
         script = Planner.plan(
-                Script.read(
-                        List.of(SqlFile.read(ShopSample.FOLDER.resolve("retail.sql"))),
-                        Map.of("DATA", ShopSample.FOLDER.toString())),
+                Script.read(List.of(SqlFile.read(ShopSample.FOLDER.resolve("retail.sql"))), ShopSample.VARIABLES),
                 PlannerOptions.defaults().withCacheDirectory(null));
         lines = ShopSample.rows(folder, LINES);
         countries = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.millrace.app.demo;
 
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.testkit.TestRow;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -21,6 +23,9 @@ import java.util.zip.GZIPOutputStream;
 public final class ShopSample {
     public static final Path FOLDER =
             Path.of("../..", "examples", "retail").toAbsolutePath().normalize();
+
+    static final Map<String, String> VARIABLES =
+            Map.of("DATA", FOLDER.toString(), SqlDialect.KEY, SqlDialect.DEFAULT.toString());
 
     private ShopSample() {}
 

@@ -85,7 +85,7 @@ class UseCasesTest {
     @Test
     void retailDashboard() throws Exception {
         Path file = ShopSample.FOLDER.resolve("retail.sql");
-        Script script = Script.read(List.of(SqlFile.read(file)), Map.of("DATA", ShopSample.FOLDER.toString()));
+        Script script = Script.read(List.of(SqlFile.read(file)), ShopSample.VARIABLES);
         shared.stage.serving().showProject(file, script);
         shared.stage.serving().serve("retail", shared.stage.runtime().plan(script));
         assertDashboardAnswers("retail");

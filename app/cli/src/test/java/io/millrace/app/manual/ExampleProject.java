@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.testkit.Await;
 import java.io.IOException;
@@ -134,8 +135,15 @@ final class ExampleProject {
 
     /** Waits until exactly the pipelines of the files run, and are healthy. */
     void awaitPipelines(Duration limit) throws Exception {
-        Map<String, String> variables =
-                Map.of("BROKER", session.place().broker(), "REGISTRY", "unused", "DATA", FOLDER.toString());
+        Map<String, String> variables = Map.of(
+                "BROKER",
+                session.place().broker(),
+                "REGISTRY",
+                "unused",
+                "DATA",
+                FOLDER.toString(),
+                SqlDialect.KEY,
+                SqlDialect.DEFAULT.toString());
         ProjectCatalog catalog = ProjectCatalog.read(FOLDER, variables);
         Set<String> expected = catalog.pipelines().stream()
                 .filter(pipeline ->

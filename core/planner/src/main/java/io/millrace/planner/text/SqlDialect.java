@@ -11,12 +11,16 @@ public enum SqlDialect {
     FLINK,
     POSTGRES;
 
+    /** That of a project, a command or a session that names none. */
+    public static final SqlDialect DEFAULT = POSTGRES;
+
     /** The option. Among the variables of a script, it gives the dialect in which the files begin. */
     public static final String KEY = "table.sql-dialect";
 
     /** Marks a statement as PostgreSQL's in the stored SQL of a pipeline, which mixes statements of several files. */
     public static final String MARK = "/*$postgres*/";
 
+    /** Variables that name none mean Flink's, not the {@link #DEFAULT}: stored scripts and jobs rely on that. */
     public static SqlDialect of(Map<String, String> variables) {
         return named(variables.getOrDefault(KEY, "flink")).orElse(FLINK);
     }

@@ -75,10 +75,13 @@ public final class SqlError extends MillraceException {
 
     public static SqlError of(SourceText source, Refusal refusal) {
         String hint = refusal.hint();
-        return at(
+        SqlError error = at(
                 source.file(),
                 source.position(refusal.at().start(), refusal.at().end()),
                 String.valueOf(refusal.getMessage()),
                 hint == null || hint.isEmpty() ? null : hint);
+        return FlinkSpellings.hint(source.text(), refusal.at().start())
+                .map(error::withHint)
+                .orElse(error);
     }
 }

@@ -105,8 +105,8 @@ final class BenchEditCommand implements Callable<Integer> {
         List<String> jvm = new ArrayList<>(List.of("-Xmx" + options.heap()));
         jvm.addAll(options.jvmOptions());
         String ports = "--port=0 --sql-port=0 --broker-port=0 --registry-port=0";
-        List<String> arguments =
-                new ArrayList<>(List.of("up", folder.toString(), "--wait-for-apply", "--workers=" + options.workers()));
+        List<String> arguments = new ArrayList<>(List.of(
+                "up", folder.toString(), "--wait-for-apply", "--dialect=flink", "--workers=" + options.workers()));
         arguments.addAll(List.of(ports.split(" ")));
         server = ChildJvm.start(Class.forName("io.millrace.app.Main"), jvm, arguments, ProcessBuilder.Redirect.DISCARD);
         await(() -> FolderClaim.find(folder).isPresent());

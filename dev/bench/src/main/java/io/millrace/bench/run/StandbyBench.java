@@ -104,7 +104,8 @@ public final class StandbyBench {
     }
 
     private Process start(Path folder, String brokers, String how) throws IOException {
-        List<String> arguments = List.of("up", folder.toString(), how, "--broker", brokers, "--port=" + port);
+        List<String> arguments =
+                List.of("up", folder.toString(), how, "--dialect=flink", "--broker", brokers, "--port=" + port);
         Process started = ChildJvm.command(program, BenchEngine.NATIVE.jvmOptions(), arguments, List.of())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("said-" + processes.size()).toFile())

@@ -49,6 +49,8 @@ final class MillraceServer implements AutoCloseable {
                 "--sql-port=" + sqlPort,
                 "--port=" + httpPort,
                 "--registry-port=0",
+                // Only an imported project has settings.
+                Files.exists(project.resolve("millrace.yaml")) ? "--dialect=postgres" : "--dialect=flink",
                 "--allow-ddl");
         process = launch(moreJvmOptions, arguments);
         Servers.awaitPort("Millrace", process, sqlPort, log());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Backups and the state store carry it too.
  */
 public record ProjectFormat(Path file) {
-    public static final int CURRENT = 4;
+    public static final int CURRENT = 5;
     public static final String FILE = "format";
 
     /** @param states the folder with a folder for each pipeline */
@@ -54,6 +54,15 @@ public record ProjectFormat(Path file) {
                     null);
         }
         return format;
+    }
+
+    /**
+     * The same, but the current format for a folder without data, whose file is missing too.
+     *
+     * @param hasData whether anything is stored
+     */
+    public int read(boolean hasData) {
+        return hasData || Files.exists(file) ? read() : CURRENT;
     }
 
     public void write(int format) throws IOException {

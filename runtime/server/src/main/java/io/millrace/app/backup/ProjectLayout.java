@@ -5,6 +5,7 @@ import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.app.rules.Protection;
 import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -62,6 +63,35 @@ public record ProjectLayout(Path folder, @Nullable Path data, Path secure) {
         if (format().read() < ProjectFormat.CURRENT && hasState()) {
             format().migrate(new PipelineStates(states(), RestoreEffects.BROKER), null);
         }
+    }
+
+    /** The format of the project's data here, or of its jobs if it has only those. Without either it is the current one. */
+    public int storedFormat() {
+        if (hasData() || Files.exists(format().file())) {
+            return format().read();
+        }
+        try {
+            boolean hasJobs = Storage.list(marks().resolve("deployed")).keySet().stream()
+                    .anyMatch(name -> name.endsWith(".json"));
+            return new ProjectLayout(folder, null, secure).format().read(hasJobs);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Called before anything is stored, so that new data is never taken for that of an earlier release. */
+    public void recordFormatIfNew() {
+        try {
+            if (!hasData() && !Files.exists(format().file())) {
+                format().write(ProjectFormat.CURRENT);
+            }
+        } catch (IOException e) {
+            // No data can be stored there either, which its writer reports.
+        }
+    }
+
+    private boolean hasData() {
+        return hasState() || Files.exists(timeZone());
     }
 
     /** Whether a pipeline has run on this folder. */

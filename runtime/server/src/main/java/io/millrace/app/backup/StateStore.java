@@ -81,6 +81,10 @@ public final class StateStore implements StateMirror, AutoCloseable {
                 format.write(storedFormat); // first, so that what is fetched is migrated even after a crash
             }
             store.storedFormat = storedFormat;
+            if (stored.isEmpty() && store.localFormat() > storedFormat) {
+                store.storeFormat(
+                        store.localFormat()); // before any state, which would else count as an earlier release's
+            }
             for (String pipeline : stored) {
                 String outcome =
                         store.mirror(pipeline).fetch(home.resolve("replaced").resolve(pipeline));
@@ -92,13 +96,28 @@ public final class StateStore implements StateMirror, AutoCloseable {
             store.thread.start();
             return store;
         } catch (IOException e) {
-            throw new MillraceException(
-                    ErrorCode.IO,
-                    "The state store " + location + " cannot be used: " + Storage.reason(e),
-                    "Check the location and its permissions; a bucket has to exist. If a lifecycle rule has archived or deleted"
-                            + " a part, restore that object, or delete the pipeline's folder there to start without its state.",
-                    e);
+            throw unusable(location, e);
         }
+    }
+
+    /** The format of the state in a store; the current one if it has none. */
+    public static int formatAt(String location) {
+        Path root = Storage.at(location);
+        try {
+            return new ProjectFormat(root.resolve(ProjectFormat.FILE))
+                    .read(!Storage.list(root.resolve("pipelines")).isEmpty());
+        } catch (IOException e) {
+            throw unusable(location, e);
+        }
+    }
+
+    private static MillraceException unusable(String location, IOException e) {
+        return new MillraceException(
+                ErrorCode.IO,
+                "The state store " + location + " cannot be used: " + Storage.reason(e),
+                "Check the location and its permissions; a bucket has to exist. If a lifecycle rule has archived or deleted"
+                        + " a part, restore that object, or delete the pipeline's folder there to start without its state.",
+                e);
     }
 
     static Path root(String location, Path home) {
