@@ -21,7 +21,7 @@ class CreateIndexTest {
     private Path folder;
 
     private void define() throws IOException {
-        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\nstrict-dialect: true\n");
+        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\n");
         Files.writeString(
                 folder.resolve("people.sql"), "CREATE TABLE people (id int PRIMARY KEY, email text, team int);");
         Files.writeString(

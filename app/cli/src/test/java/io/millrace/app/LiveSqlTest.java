@@ -94,7 +94,10 @@ class LiveSqlTest {
     }
 
     private static void byHttp(Serving serving) throws Exception {
-        assertThat(post(serving, "{\"sql\": \"SELECT account, {a: [1.50]} AS j FROM paid ORDER BY 1\", \"limit\": 1}"))
+        assertThat(
+                        post(
+                                serving,
+                                "{\"sql\": \"SELECT account, json_build_object('a', ARRAY[1.50]) AS j FROM paid ORDER BY 1\", \"limit\": 1}"))
                 .isEqualTo("""
                 200 {"columns":[{"name":"account","type":"integer"},{"name":"j","type":"json"}],"rows":[[1,{"a":[1.50]}]],"truncated":true}""");
         assertThat(post(serving, "{\"sql\": \"TABLE paid\", \"limit\": 20}")).endsWith("\"truncated\":false}");

@@ -57,7 +57,7 @@ class ReplicaTest {
         SET search_path = report, public
         SELECT n, rank() OVER (ORDER BY label) FROM open ORDER BY n
         EXPLAIN SELECT id FROM orders WHERE twice(cents) = 200
-        SELECT * EXCLUDE (id) FROM orders
+        SELECT no_such_function(id) FROM orders
         SELECT nspname FROM pg_namespace ORDER BY 1
         SELECT relname, relkind FROM pg_class ORDER BY 1
         SELECT schemaname, viewname, definition FROM pg_views ORDER BY 2
@@ -77,8 +77,7 @@ class ReplicaTest {
 
     @Test
     void aReplicaAnswersAsTheLeaderDoes() throws Exception {
-        Files.writeString(
-                folder.resolve("millrace.yaml"), "dialect: postgres\nstrict-dialect: true\nclient-types: postgres\n");
+        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\nclient-types: postgres\n");
         Files.writeString(folder.resolve("shop.sql"), SHOP);
         Files.writeString(folder.resolve("flink.sql"), """
             SET 'table.sql-dialect' = 'default';

@@ -86,7 +86,7 @@ final class HttpQueries implements SqlQueries {
             throw new SqlFailure(SqlState.SYNTAX, "a request has one statement, not " + statements.size());
         }
         Settings settings = Settings.of("millrace")
-                .in(project, database.relations())
+                .in(database.relations())
                 .with("statement_timeout", TIMEOUT)
                 .with(Settings.READ_YOUR_WRITES, query.includeAcknowledged() ? "on" : "off");
         if (query.searchPath() != null) {
@@ -167,7 +167,6 @@ final class HttpQueries implements SqlQueries {
                 status,
                 failure.state().name().toLowerCase(Locale.ROOT),
                 message,
-                Objects.requireNonNullElse(
-                        failure.hint(), "Queries are in PostgreSQL's syntax, with DuckDB's functions."));
+                Objects.requireNonNullElse(failure.hint(), "Queries are in PostgreSQL's dialect."));
     }
 }

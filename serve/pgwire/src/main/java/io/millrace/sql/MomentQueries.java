@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
-import io.millrace.sql.exec.ScanSelections;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.Rows;
@@ -13,12 +12,15 @@ import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Statements;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.wire.WireServer;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -70,8 +72,19 @@ public final class MomentQueries {
         }
     }
 
+    private static List<Token> withoutSchema(List<Token> query) {
+        List<Token> rest = new ArrayList<>();
+        for (Tokens in = new Tokens(query); !in.isAtEnd(); ) {
+            if (!in.take("public", ".")) {
+                rest.add(in.next());
+            }
+        }
+        return rest;
+    }
+
     private void read(String query, QueryContext context, List<String> names, Consumer<byte[]> rows) {
-        try (Rows result = database.run(Statements.of(query).get(0), ScanSelections.NONE, context)) {
+        try (Rows result =
+                database.runUnplanned(withoutSchema(Statements.of(query).getFirst()), context)) {
             if (result.columns().size() != names.size()) {
                 throw new SqlFailure(SqlState.NOT_SUPPORTED, "the query does not have the columns " + names);
             }

@@ -7,7 +7,6 @@ import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableQuery;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
@@ -42,7 +41,7 @@ class AccessPathsTest {
         try (OrderTables tables = filled(SqlDialect.POSTGRES);
                 Connection direct = tables.project.connect(OPTIONS);
                 Connection duck = tables.project.connect(OPTIONS)) {
-            Shop.rows(duck, "SET millrace.direct_reads = off; SET millrace.duckdb_dialect = off");
+            Shop.rows(duck, "SET millrace.direct_reads = off");
             for (String line : PostgresComparisonTest.lines("orm-reads.txt")) {
                 String[] parts = line.split(" \\| ");
                 List<Object> arguments = new ArrayList<>();
@@ -166,9 +165,7 @@ class AccessPathsTest {
         try (OrderTables tables = new OrderTables(SqlDialect.POSTGRES, false)) {
             for (String user : List.of("ann", "bob")) {
                 try (Connection client = tables.project.connect("user=" + user)) {
-                    Shop.rows(
-                            client,
-                            "SET millrace.duckdb_dialect = off; SELECT set_config('application_name', current_user || '!', false)");
+                    Shop.rows(client, "SELECT set_config('application_name', current_user || '!', false)");
                     for (String direct : List.of("on", "off")) {
                         Shop.rows(client, "SET millrace.direct_reads = " + direct);
                         assertThat(Shop.rows(
@@ -182,25 +179,37 @@ class AccessPathsTest {
         }
     }
 
-    @Test
-    void theDialectOfDuckDbIsNeverUsedSilently() throws SQLException {
-        try (OrderTables tables = new OrderTables(SqlDialect.POSTGRES, false);
-                Connection client = tables.project.connect("");
-                Statement statement = client.createStatement()) {
-            List<String> foreign =
-                    List.of("SELECT list_sum([1, 2])", "UPDATE items SET quantity = list_sum([1, 2]) WHERE line = 1");
-            for (String sql : foreign) {
-                statement.execute(sql);
-                assertThat((Throwable) statement.getWarnings()).hasMessageContaining("DuckDB's dialect");
+    @ParameterizedTest
+    @EnumSource
+    void duckDbGetsOnlyTheTextOfAQueryOfTheCatalog(SqlDialect dialect) throws SQLException {
+        try (OrderTables tables = new OrderTables(dialect, false);
+                Connection client = tables.project.connect("")) {
+            Shop.table(tables.project.tables, "pg_notes", "id INT", "pg_class INT");
+            for (String sql : List.of(
+                    "SELECT hash(1)",
+                    "SELECT hash(1) AS pg_class",
+                    "WITH pg_class AS (SELECT 1) SELECT hash(1) FROM pg_class",
+                    "SELECT hash(pg_class) FROM pg_notes",
+                    "UPDATE items SET quantity = hash(1) WHERE line = 1")) {
+                assertThat(Shop.error(client, sql)).as(sql).startsWith("42883");
             }
-            statement.execute("SET millrace.duckdb_dialect = off");
-            for (String sql : foreign) {
-                assertThat(Shop.error(client, sql)).startsWith("42601");
+            for (String sql : List.of(
+                    "SELECT * FROM pg_class, items",
+                    "SELECT (SELECT count(*) FROM public.pg_notes) FROM information_schema.tables",
+                    "SELECT has_table_privilege('items', 'select') FROM items")) {
+                assertThat(Shop.error(client, sql))
+                        .as(sql)
+                        .startsWith("0A000")
+                        .contains("a query of the catalog cannot also read");
             }
+            assertThat(Shop.error(client, "SELECT (WITH items AS (SELECT 1) SELECT 1) FROM pg_class, items"))
+                    .startsWith("0A000");
             assertThat(Shop.error(client, "SELECT * FROM missing")).startsWith("42P01");
             assertThat(Shop.error(client, "SELECT missing FROM items")).startsWith("42703");
-            statement.execute("SELECT has_table_privilege('items', 'select'), 'items'::regclass");
-            assertThat((Throwable) statement.getWarnings()).isNull();
+            assertThat(Shop.rows(client, "SELECT has_table_privilege('items', 'select'), 'items'::regclass::text"))
+                    .containsExactly("t|items");
+            assertThat(Shop.rows(client, "SELECT avg(n), 19.99::numeric FROM (VALUES (4), (5)) AS v (n)"))
+                    .containsExactly("4.5|19.99");
         }
     }
 }

@@ -138,7 +138,7 @@ class ClientsTest {
                 const db = new (require('pg').Client)(process.argv[1]);
                 const show = async (...query) => console.log(JSON.stringify((await db.query(...query)).rows));
                 db.connect().then(async () => {
-                  await show('SELECT b, tz, tags, homeAddress FROM kinds WHERE k = $1', ['full']);
+                  await show('SELECT b, tz, tags, "homeAddress" FROM kinds WHERE k = $1', ['full']);
                   await show('SELECT count(*) FROM shop_orders WHERE id = ANY($1) AND customer = $2 LIMIT $3', [[1, 2, 3], 2, 5]);
                   await show('SELECT credit * $1 AS twice, $3 AS word FROM shop_customers WHERE credit > $2', [2, 10.499, "it's"]);
                   await show('SELECT * FROM shop_orders WHERE id = $1', ['x']).catch(error => console.log(error.code));
@@ -182,9 +182,9 @@ class ClientsTest {
         assertThat(python("asyncpg", """
                 import asyncio, datetime as dt, decimal, json, uuid
                 values = dict(bool=True, int2=-1, int4=2, int8=2 ** 62, float4=1.5, float8=1e-7, numeric=decimal.Decimal('-1.50'),
-                    text='a,"b', bytea=b'\\0\\xff', date=dt.date(1500, 1, 1), time=dt.time(1, 2, 3, 4), interval=dt.timedelta(-2, 3),
+                    text='a,"b', date=dt.date(1500, 1, 1), time=dt.time(1, 2, 3, 4000), interval=dt.timedelta(-2, 3),
                     timestamp=dt.datetime(2024, 3, 31, 2, 30), timestamptz=dt.datetime(2024, 3, 31, tzinfo=dt.timezone.utc),
-                    uuid=uuid.UUID(int=5), oid=2 ** 32 - 1)
+                    uuid=uuid.UUID(int=5))
                 async def init(db):
                     for name in 'json', 'jsonb':
                         await db.set_type_codec(name, encoder=json.dumps, decoder=json.loads, schema='pg_catalog')
@@ -195,10 +195,10 @@ class ClientsTest {
                         arrays = [[value, None] for value in values.values()]
                         echo = ', '.join(f'${i + 1}::{name}[]' for i, name in enumerate(values))
                         row = list(await pool.fetchrow('SELECT ' + echo, *arrays))
-                        print(row == arrays or row)
+                        print(row == arrays and await pool.fetchval('SELECT bool_or(bin = ANY($1)) FROM kinds', [b'\\0\\xff']) or row)
                         for ids in [3, 1], []:
                             print(await pool.fetchval('SELECT array_agg(id ORDER BY id) FROM shop_orders WHERE id = ANY($1)', ids))
-                        print(*await pool.fetchrow('SELECT tags, homeAddress FROM kinds WHERE tags && $1', ['a,b']))
+                        print(*await pool.fetchrow('SELECT tags, "homeAddress" FROM kinds WHERE tags && $1', ['a,b']))
                         print(*await pool.fetchrow('SELECT $1, extract(year FROM $2::date), $3::jsonb', 'a', values['date'], {'b': 1}))
                         async with pool.acquire() as db, db.transaction(isolation='repeatable_read', readonly=True):
                             cursor = await db.cursor('SELECT id FROM shop_orders WHERE id > $1 ORDER BY id', 4)

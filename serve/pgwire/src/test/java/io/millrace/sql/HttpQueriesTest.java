@@ -48,7 +48,7 @@ class HttpQueriesTest {
             SELECT $a        | {"a": [1]}                                | the value of the parameter $a is not valid
             SELECT $a        | {"a": {"type": "int) --", "value": 1}}    | the value of the parameter $a is not valid
             SELECT $a        | {"a": {"type": "numeric", "value": "1;"}} | parameter $a: invalid input syntax for type numeric
-            SELECT * FROM $t | {"t": "shop_customers"}                   | syntax error
+            SELECT * FROM $t | {"t": "shop_customers"}                   | Table '$1' does not exist
             """)
     void aMistakeNamesItsParameter(String sql, String parameters, String message) {
         assertThatThrownBy(() -> Shop.endpoint().queries().answer(query(sql, parameters), 10))

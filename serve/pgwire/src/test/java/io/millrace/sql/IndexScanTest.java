@@ -88,7 +88,7 @@ class IndexScanTest {
                 "country = 'c1' OR ok",
                 "id BETWEEN 5 AND 700",
                 "country = 'c1' IS NOT TRUE",
-                "country = 'C1' COLLATE nocase",
+                "upper(country) = 'C1'",
                 "CASE WHEN ok AND country = 'c1' AND id > 3 THEN false ELSE true END",
                 "id IN (SELECT id + 1 FROM TABLE_NAME)");
     }
@@ -134,7 +134,7 @@ class IndexScanTest {
                     .isLessThan(150);
             assertThat(visited(connection, "SELECT id FROM indexed ORDER BY revenue LIMIT 10"))
                     .isLessThan(150);
-            assertThat(visited(connection, "SELECT id FROM indexed WHERE country LIKE 'c7'"))
+            assertThat(visited(connection, "SELECT id FROM indexed WHERE country LIKE '%c7'"))
                     .isEqualTo(20_000);
         }
         for (Map<String, List<String>> parameters : List.of(

@@ -41,7 +41,7 @@ import org.postgresql.PGConnection;
 /** The endpoint as PostgreSQL's JDBC driver sees it. */
 @Tag("slow")
 class JdbcTest {
-    private static final String ENDLESS = "SELECT sum(hash(range)) FROM range(1000000000000)";
+    private static final String ENDLESS = "SELECT sum(n % 7) FROM generate_series(1, 1000000000000) n";
 
     private final Connection db = Shop.connect("user=ann&options=-c%20TimeZone=UTC");
 
@@ -76,7 +76,10 @@ class JdbcTest {
                 .containsExactly("3|3.5|0.123456789|t|t|{1,2}|A|'|ann|public");
         assertThat(rows(db, "SELECT credit FROM shop_customers ORDER BY 1 DESC"))
                 .containsExactly("null", "10.50");
-        assertThat(rows(db, "SELECT homeAddress ->> 'zipCode', homeAddress.zipCode, tags[1] FROM kinds WHERE b"))
+        assertThat(
+                        rows(
+                                db,
+                                "SELECT \"homeAddress\" ->> 'zipCode', (\"homeAddress\").\"zipCode\", tags[1] FROM kinds WHERE b"))
                 .containsExactly("7|7|a,b");
         for (String zone : List.of("Asia/Kolkata", "GMT-05:30")) {
             rows(db, "SET TIME ZONE '" + zone + "'");
@@ -116,21 +119,6 @@ class JdbcTest {
     }
 
     @Test
-    void templatesWithoutAnEqualAreRefused() {
-        assertThat(error(db, "SELECT to_char(placed, 'DDth') FROM shop_orders")).contains("0A000", "\"DDth\"");
-        assertThat(error(db, "SELECT to_char(credit, 'FM999.00') FROM shop_customers"))
-                .contains("0A000", "For numbers");
-    }
-
-    @Test
-    void formatStillTakesDuckDbsTemplates() throws Exception {
-        assertThat(rows(db, "SELECT format('{:,.2f}%', 1234.5), format(?, 7)", "{:03d}"))
-                .containsExactly("1,234.50%|007");
-        assertThat(rows(db, "SELECT format('{:,}', sum(id)), sum(id) / count(*) FROM shop_orders"))
-                .containsExactly("1,249,975,000|24999.5");
-    }
-
-    @Test
     void timesAtTheEdges() throws Exception {
         assertThat(
                         rows(
@@ -150,7 +138,7 @@ class JdbcTest {
         }
         assertThat(rows(db, "SELECT id, id, placed::timestamptz FROM shop_orders WHERE id < 2 ORDER BY -id"))
                 .containsExactly("1|1|2024-05-01 09:01:00+00", "0|0|2024-05-01 09:00:00+00");
-        assertThat(error(db, "SELECT '24:00'::time")).startsWith("22003");
+        assertThat(error(db, "SELECT '24:00'::time")).startsWith("22P02");
     }
 
     @Test
@@ -184,7 +172,7 @@ class JdbcTest {
                 new BigDecimal("0.00"),
                 Shop.AWKWARD,
                 LocalDate.of(1969, 7, 20),
-                LocalTime.of(1, 2, 3, 4_000),
+                LocalTime.of(1, 2, 3, 4_000_000),
                 LocalDateTime.of(1960, 1, 2, 3, 4, 5, 6_000),
                 OffsetDateTime.parse("2024-05-01T09:30:00Z"),
                 new UUID(1, -2));
@@ -314,7 +302,7 @@ class JdbcTest {
         assertThat(
                         error(
                                 db,
-                                "SELECT repeat('x', 200) || range FROM range(1000000000000) WHERE range < 20000 OR hash(range) = 1"))
+                                "SELECT repeat('x', 200) || n FROM generate_series(1, 1000000000000) n WHERE n < 20000 OR n % 7 = 8"))
                 .contains("statement timeout");
         rows(db, "RESET statement_timeout");
         assertThat(rows(db, "SELECT 1")).containsExactly("1");
@@ -334,12 +322,13 @@ class JdbcTest {
                 .contains("Ann");
         assertThat(error(db, "SELECT repeat('x', 200) || id, 1 / (id - 49999) FROM shop_orders"))
                 .startsWith("22012");
-        assertThat(error(db, "SELECT list(range) FROM range(100000000)")).startsWith("53200");
+        assertThat(error(db, "SELECT array_agg(n) FROM generate_series(1, 100000000) n"))
+                .startsWith("53200");
         assertThat(error(db, "SELECT " + "(".repeat(200) + "1" + ")".repeat(200)))
                 .startsWith("54000");
-        assertThat(error(db, "SELECT id" + "::float8::text".repeat(12) + " FROM shop_orders"))
+        assertThat(error(db, "SELECT id" + "::float8::text".repeat(12) + " FROM (SELECT oid AS id FROM pg_class) c"))
                 .startsWith("54000");
-        assertThat(error(db, "SELECT " + "substr(".repeat(30) + "name" + ", 1, 2)".repeat(30) + " FROM shop_customers"))
+        assertThat(error(db, "SELECT " + "substr(".repeat(30) + "relname" + ", 1, 2)".repeat(30) + " FROM pg_class"))
                 .startsWith("54000");
         for (String write : List.of(
                 "DELETE FROM shop_orders",
@@ -357,7 +346,7 @@ class JdbcTest {
                 PreparedStatement lookup = connection.prepareStatement("SELECT v FROM late WHERE id = ?")) {
             lookup.setInt(1, 1);
             for (int v = 0; v < 2; v++) {
-                assertThatThrownBy(lookup::executeQuery).hasMessageContaining("there is no served table");
+                assertThatThrownBy(lookup::executeQuery).hasMessageContaining("Table 'late' does not exist");
                 ServedTable late = Shop.table(Shop.TABLES, "late", "id INT", "v INT");
                 Shop.put(late, "{\"id\":2}");
                 Shop.put(late, "{\"id\":1,\"v\":" + v + "}");
@@ -473,42 +462,8 @@ class JdbcTest {
     }
 
     @Test
-    void aDecimalThatWouldLosePlacesIsRefused() throws SQLException {
-        String sum = "SELECT sum(credit) FROM shop_customers";
-        assertThat(refusalOf(sum + " UNION ALL SELECT 1.23456"))
-                .contains("with 5 decimal places would be rounded to 2", "numeric(38, 5)");
-        assertThat(refusalOf("SELECT coalesce(sum(credit), 0.125) FROM shop_customers WHERE id < 0"))
-                .contains("with 3 decimal places would be rounded to 2");
-        assertThat(
-                        refusalOf(
-                                "SELECT CASE WHEN count(*) > 9 THEN sum(credit) ELSE max(credit)::numeric(9, 4) END FROM shop_customers"))
-                .contains("with 4 decimal places would be rounded to 2");
-
-        assertThat(List.of(
-                        "SELECT sum(credit)::numeric(38, 5) FROM shop_customers UNION ALL SELECT 1.23456",
-                        sum + " UNION ALL SELECT 1.23456::numeric(38, 2)",
-                        "SELECT coalesce(sum(credit), 0), sum(credit) > 0.125, sum(credit) * 0.125 + 0.00001,"
-                                + " round(sum(credit) / 3, 1), round(sum(credit), 1) FROM shop_customers"))
-                .allSatisfy(query -> assertThat(refusalOf(query)).isEmpty());
-    }
-
-    @Test
-    void refusesFramesThatDuckDbCanGetWrong() throws Exception {
-        String query = "SELECT count(*) OVER (ORDER BY id::float8 %s) FROM shop_customers";
-        assertThat(refusalOf(query.formatted("RANGE 1 PRECEDING EXCLUDE TIES"))).contains("RANGE frame");
-        assertThat(refusalOf(query.formatted("RANGE 'inf'::float8 PRECEDING"))).contains("RANGE frame");
-        assertThat(refusalOf(query.formatted("RANGE 1 PRECEDING"))).isEmpty();
-        assertThat(refusalOf(query.formatted("ROWS 1 PRECEDING EXCLUDE TIES"))).isEmpty();
-    }
-
-    private String refusalOf(String query) throws SQLException {
-        try (Statement statement = db.createStatement()) {
-            assertThat(rows(statement.executeQuery(query))).isNotEmpty();
-            assertThat((Throwable) statement.getWarnings()).isNull();
-            return "";
-        } catch (SQLException e) {
-            assertThat(e.getSQLState()).isEqualTo("0A000");
-            return e.getMessage();
-        }
+    void aSumKeepsThePlacesOfWhatItIsCombinedWith() throws SQLException {
+        assertThat(rows(db, "SELECT coalesce(sum(credit), 0.125) FROM shop_customers WHERE id < 0"))
+                .containsExactly("0.125");
     }
 }

@@ -18,7 +18,6 @@ import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -76,8 +75,7 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
                         each -> new TableRules(
                                 each,
                                 Collections.nCopies(each.columns().size(), TableRules.Column.PLAIN),
-                                new TableRules.Constraints(name + "_pkey", List.of(), List.of(), List.of()),
-                                shape -> Optional.empty()));
+                                new TableRules.Constraints(name + "_pkey", List.of(), List.of(), List.of())));
             }
 
             @Override

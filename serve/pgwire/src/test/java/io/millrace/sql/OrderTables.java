@@ -1,6 +1,5 @@
 package io.millrace.sql;
 
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.planner.ProjectDefinitions;
 import io.millrace.planner.ReadDefinitions;
@@ -11,7 +10,6 @@ import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.store.Checkpoint;
 import io.millrace.serve.store.RowTable;
-import io.millrace.serve.table.ColumnTypes;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
@@ -47,9 +45,7 @@ final class OrderTables implements AutoCloseable {
 
     OrderTables(SqlDialect dialect, boolean hasIndexes) {
         this.project = new MemoryProject(dialect == SqlDialect.POSTGRES ? new Relations() : ProjectRelations.NONE);
-        if (dialect == SqlDialect.POSTGRES) {
-            project.tables.setTypes(new ColumnTypes(ClientTypes.POSTGRES, ColumnTypes.DEFAULT.labels()));
-        }
+
         add(
                 "customers",
                 1,
@@ -150,11 +146,6 @@ final class OrderTables implements AutoCloseable {
         @Override
         public ReadDefinitions definitions() {
             return definitions;
-        }
-
-        @Override
-        public boolean isPostgres() {
-            return true;
         }
 
         @Override

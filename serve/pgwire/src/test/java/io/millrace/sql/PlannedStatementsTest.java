@@ -36,11 +36,6 @@ class PlannedStatementsTest {
             return new ChangingProject(newest, newest.incrementAndGet());
         }
 
-        @Override
-        public boolean isPostgres() {
-            return true;
-        }
-
         private TableDescriptor view() {
             return TableDescriptor.appendOnly(
                     "changing",

@@ -84,9 +84,7 @@ class RandomReadsTest {
         for (String step : List.of(writes, "COMMIT")) {
             Shop.rows(postgres, step);
             for (Connection connection : ours) {
-                Shop.rows(
-                        connection,
-                        "SET millrace.duckdb_dialect = on; " + step + "; SET millrace.duckdb_dialect = off");
+                Shop.rows(connection, step);
             }
             for (int i = 0; i < 8; i++) {
                 RandomReads read = new RandomReads(random, ORDERS);

@@ -203,10 +203,10 @@ class TransactionsTest {
             assertThatThrownBy(insert::executeBatch).hasMessageContaining("duplicate key");
         }
         assertThat(rows(two, "TABLE moves")).isEmpty();
-        assertThat(error(two, "INSERT INTO moves VALUES (?)", "1")).startsWith("42804");
+        assertThat(error(two, "INSERT INTO moves VALUES (?)", true)).startsWith("42804");
         assertThat(error(two, "DELETE FROM accounts WHERE id - ?", 25))
                 .startsWith("42804")
-                .contains("WHERE");
+                .contains("boolean is expected");
     }
 
     private static String state(Connection db, String sql) {

@@ -65,9 +65,6 @@ final class ServeCommand implements Callable<Integer> {
     @Mixin
     private SqlPortOptions sqlPort = new SqlPortOptions();
 
-    @Mixin
-    private ClientTypesOption clientTypes = new ClientTypesOption();
-
     private @Nullable Path tableFolder() {
         Path folder = state != null ? state : HERE.resolve(".millrace");
         return state != null || Files.isDirectory(folder) ? folder.resolve("tables") : null;
@@ -90,7 +87,7 @@ final class ServeCommand implements Callable<Integer> {
                                 () -> Optional.ofNullable(loaded.get())
                                         .map(Replica::refusal)
                                         .orElse(null)));
-                Replica replica = new Replica(brokers, serving.tables(), serving.followCatalog(), clientTypes.value)) {
+                Replica replica = new Replica(brokers, serving.tables(), serving.followCatalog())) {
             // Before the port opens: a reader must not be told that a table does not exist.
             replica.load();
             loaded.set(replica);

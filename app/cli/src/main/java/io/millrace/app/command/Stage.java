@@ -10,7 +10,6 @@ import io.millrace.app.service.Service;
 import io.millrace.app.service.Standby;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.serve.ServeOptions;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.server.project.Project;
@@ -40,7 +39,7 @@ final class Stage implements AutoCloseable {
                 service::statuses,
                 service);
         serving.answerChecks(new ServerChecks(project.folder(), runtime));
-        serving.showTypes(ClientTypes.of(project.variables()), service::catalog);
+        serving.showTypes(service::catalog);
     }
 
     PipelineStates states() {

@@ -169,12 +169,6 @@ final class UpCommand implements Callable<Integer> {
     private boolean allowsDdl;
 
     @Option(
-            names = "--strict-dialect",
-            description =
-                    "Fail a query that is not valid in PostgreSQL's dialect. By default it runs in DuckDB's, with a warning.")
-    private boolean hasStrictDialect;
-
-    @Option(
             names = "--ddl-servers",
             paramLabel = "SERVER",
             split = ",",
@@ -383,8 +377,8 @@ final class UpCommand implements Callable<Integer> {
                         layout(kafka.dataDirectory())::id,
                         service::areAllPipelinesRunning,
                         service::isPlanning);
-                SqlService sql = sqlPort.open(
-                        address, stage.serving(), service.edits(allowsDdl, allowsPython, hasStrictDialect), terminal);
+                SqlService sql =
+                        sqlPort.open(address, stage.serving(), service.edits(allowsDdl, allowsPython), terminal);
                 Verifications verifications = new Verifications(
                         () -> service.checks(sql.momentQueries()),
                         verify.settings(),

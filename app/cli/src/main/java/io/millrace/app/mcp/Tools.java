@@ -38,8 +38,7 @@ final class Tools {
                         this::describeTable),
                 new Tool(
                         "query",
-                        "Run one SELECT over served tables, for up to 30 seconds. The dialect is PostgreSQL's, with DuckDB's"
-                                + " functions; it is not the Flink SQL of the project's files. Writes are refused.",
+                        "Run one SELECT over served tables, for up to 30 seconds. The dialect is PostgreSQL's in every project. Writes are refused.",
                         List.of(Parameter.required("sql", "The query."), Parameter.limit(DEFAULT_ROWS, MAX_ROWS)),
                         this::query),
                 new Tool(

@@ -1,5 +1,7 @@
 package io.millrace.plan.postgres;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -222,6 +224,22 @@ public final class TextKernels {
 
     public static String quoteLiteral(String text) {
         return (text.contains("\\") ? "E'" : "'") + text.replace("\\", "\\\\").replace("'", "''") + "'";
+    }
+
+    /** In the first unit in which the number is below 10,240. */
+    public static String sizePretty(BigDecimal bytes) {
+        BigDecimal size = bytes;
+        String unit = "bytes";
+        BigDecimal divisor = BigDecimal.ONE;
+        for (String next : List.of("kB", "MB", "GB", "TB", "PB")) {
+            if (size.abs().compareTo(BigDecimal.valueOf(10_240)) < 0) {
+                break;
+            }
+            divisor = divisor.multiply(BigDecimal.valueOf(1024));
+            size = bytes.divide(divisor, 0, RoundingMode.HALF_UP);
+            unit = next;
+        }
+        return size.stripTrailingZeros().toPlainString() + " " + unit;
     }
 
     private static String of(int[] characters) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,9 +61,13 @@ public record BoundRead(
      * @throws Refusal where the query is wrong or not supported
      */
     public static BoundRead of(Query query, Catalog catalog, List<Argument> arguments, boolean isGeneric) {
+        return of(binding -> new QueryBinder(binding, Scope.EMPTY).resolved(query), catalog, arguments, isGeneric);
+    }
+
+    static BoundRead of(Function<Binding, Block> query, Catalog catalog, List<Argument> arguments, boolean isGeneric) {
         ReadInputs inputs = new ReadInputs(arguments, isGeneric);
         Binding binding = Binding.forRead(catalog, inputs);
-        Block block = new QueryBinder(binding, Scope.EMPTY).resolved(query).nestedInOrder(binding);
+        Block block = query.apply(binding).nestedInOrder(binding);
         return new BoundRead(
                 block.rows(),
                 block.names(),

@@ -56,6 +56,7 @@ final class ReadInputs {
         changing("set_config", Kind.TEXT, List.of(List.of(Kind.TEXT, Kind.TEXT, Kind.BOOL)));
         changing("pg_terminate_backend pg_cancel_backend", Kind.BOOL, List.of(List.of(Kind.INT4)));
         changing("pg_advisory_unlock_all pg_stat_statements_reset", Kind.TEXT, List.of(NONE));
+        changing("pg_sleep", Kind.TEXT, List.of(List.of(Kind.FLOAT8)));
         changing("pg_advisory_lock pg_advisory_xact_lock", Kind.TEXT, lock);
         changing("pg_try_advisory_lock pg_try_advisory_xact_lock pg_advisory_unlock", Kind.BOOL, lock);
     }

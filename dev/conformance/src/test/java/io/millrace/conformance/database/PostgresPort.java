@@ -1,6 +1,5 @@
 package io.millrace.conformance.database;
 
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.ProjectDefinitions;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.syntax.Lexer;
@@ -12,7 +11,6 @@ import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.rights.UserRights;
-import io.millrace.serve.table.ColumnTypes;
 import io.millrace.serve.table.NoTopics;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
@@ -73,10 +71,10 @@ final class PostgresPort implements AutoCloseable {
     private PostgresPort(ReadDefinitions definitions) throws SQLException {
         this.definitions = definitions;
         endpoint = SqlEndpoint.open(HttpAddress.onThisMachine(0), tables, new Project(definitions));
-        tables.setTypes(new ColumnTypes(ClientTypes.POSTGRES, ColumnTypes.DEFAULT.labels()));
+
         client = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + endpoint.port() + "/millrace?user=test");
         try (Statement statement = client.createStatement()) {
-            statement.execute("SET TIME ZONE 'UTC'; SET millrace.duckdb_dialect = off");
+            statement.execute("SET TIME ZONE 'UTC'");
         }
     }
 
@@ -203,11 +201,6 @@ final class PostgresPort implements AutoCloseable {
         }
 
         @Override
-        public boolean isPostgres() {
-            return true;
-        }
-
-        @Override
         public List<Relation> list() {
             return List.of();
         }
@@ -233,11 +226,6 @@ final class PostgresPort implements AutoCloseable {
         @Override
         public void commit(List<TableChanges> changes, Runnable validate, Runnable checkCanceled) {
             throw SqlFailure.readOnly("a write");
-        }
-
-        @Override
-        public boolean hasStrictDialect() {
-            return false;
         }
 
         @Override

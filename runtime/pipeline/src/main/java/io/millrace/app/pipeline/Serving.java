@@ -4,7 +4,6 @@ import io.millrace.connect.protobuf.ProtobufFields;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedIndex;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.postgres.value.UserTypes;
@@ -131,12 +130,11 @@ public final class Serving implements AutoCloseable {
     }
 
     /** @param catalog the project's newest SQL, which has its collations and the labels of its enums; null where that is not known */
-    public void showTypes(ClientTypes clients, Supplier<@Nullable ProjectCatalog> catalog) {
+    public void showTypes(Supplier<@Nullable ProjectCatalog> catalog) {
         Supplier<UserTypes> types = () -> Optional.ofNullable(catalog.get())
                 .map(known -> known.forReads().types())
                 .orElse(UserTypes.NONE);
         tables().setTypes(new ColumnTypes(
-                clients,
                 type -> types.get().labels(type),
                 type -> types.get().collations().findOrDefault(type)));
     }
@@ -173,7 +171,7 @@ public final class Serving implements AutoCloseable {
                         String.valueOf(file.getFileName()), () -> script.files().get(0), script.variables())),
                 script.variables(),
                 new ProjectCatalog.Options(List.of(), any -> true));
-        showTypes(ClientTypes.of(script.variables()), () -> catalog);
+        showTypes(() -> catalog);
         showProject(file.resolveSibling(""), () -> catalog, ShownProject.Writers.NOBODY);
     }
 

@@ -33,8 +33,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.config.TableConfigOptions;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -47,7 +47,7 @@ final class CompiledFormula implements RowExpression {
     private final RowBinder binder;
     private final RowBinder.Formula formula;
     private final RowBinder.Bound inUtc;
-    private final BiFunction<RowExpression.Environment, String, String> sequences;
+    private final UnaryOperator<String> sequences;
     private final Map<ZoneId, Code> byZone = new ConcurrentHashMap<>();
 
     /** @param idle instances that no thread uses */
@@ -58,10 +58,7 @@ final class CompiledFormula implements RowExpression {
      * @param sequences gives the name of a sequence for a written one
      * @throws Refusal if the expression is wrong
      */
-    CompiledFormula(
-            RowBinder binder,
-            RowBinder.Formula formula,
-            BiFunction<RowExpression.Environment, String, String> sequences) {
+    CompiledFormula(RowBinder binder, RowBinder.Formula formula, UnaryOperator<String> sequences) {
         this.binder = binder;
         this.formula = formula;
         this.sequences = sequences;
@@ -149,7 +146,7 @@ final class CompiledFormula implements RowExpression {
             case TRANSACTION_START -> session.transactionStart().atOffset(ZoneOffset.UTC);
             case STATEMENT_START -> session.statementStart().atOffset(ZoneOffset.UTC);
             case CLOCK -> OffsetDateTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.MICROS);
-            case NEXT_VALUE -> session.nextValue(sequences.apply(session, call.sequence()));
+            case NEXT_VALUE -> session.nextValue(sequences.apply(call.sequence()));
             case RANDOM -> ThreadLocalRandom.current().nextDouble();
             case UUID -> java.util.UUID.randomUUID().toString();
             case UUID_V1 -> TimeUuids.version1(Instant.now()).toString();

@@ -21,6 +21,7 @@ import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.edit.TableRules;
+import io.millrace.sql.table.GeneratedKey;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.type.JsonValues;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.BooleanType;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the {@link TableRules} of one editable table. */
@@ -61,7 +63,9 @@ public final class TableCompiler {
     public TableCompiler(ProjectSchema project, TableDescriptor table) {
         this.project = project;
         this.table = table;
-        this.row = ShapeCompiler.inputs(table, table.name());
+        this.row = GeneratedKey.withColumns(table).stream()
+                .map(column -> new RowBinder.Input(table.name(), column.name(), type(column)))
+                .toList();
         this.keyName = table.name() + "_pkey";
     }
 
@@ -80,8 +84,7 @@ public final class TableCompiler {
         return new TableRules(
                 table,
                 compiler.columns,
-                new TableRules.Constraints(compiler.keyName, compiler.checks, compiler.uniques, compiler.foreignKeys),
-                new ShapeCompiler(project.binder(), table));
+                new TableRules.Constraints(compiler.keyName, compiler.checks, compiler.uniques, compiler.foreignKeys));
     }
 
     /**
@@ -90,7 +93,12 @@ public final class TableCompiler {
      * @throws Refusal if it is wrong
      */
     public RowExpression conversion(Clause expression, TableColumn target) {
-        return compile(expression.expression(), row, ShapeCompiler.type(target.type()));
+        return compile(expression.expression(), row, type(target));
+    }
+
+    private static LogicalType type(TableColumn column) {
+        return LogicalTypeParser.parse(
+                column.type().replaceAll(" \\*\\w+TIME\\*", ""), TableCompiler.class.getClassLoader());
     }
 
     private CompiledFormula compile(Expr expr, List<RowBinder.Input> inputs, @Nullable LogicalType result) {
@@ -98,7 +106,7 @@ public final class TableCompiler {
         CompiledFormula formula = new CompiledFormula(
                 project.binder(),
                 new RowBinder.Formula(expr, inputs, inputs.equals(row) ? generated : Map.of(), result),
-                (session, name) -> sequences.apply(name));
+                sequences);
         for (RowBinder.SessionCall call : formula.calls()) {
             if (!call.sequence().isEmpty() && !project.sequences().containsKey(sequences.apply(call.sequence()))) {
                 throw call.at()

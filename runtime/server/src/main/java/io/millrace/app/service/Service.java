@@ -85,7 +85,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     private final Map<String, Supervisor> supervisors = new ConcurrentSkipListMap<>();
 
     private volatile @Nullable ImageSource image;
-    private boolean isDialectStrict;
+
     private PipelineAlerts alerts = PipelineAlerts.none();
     private AccessControl access = AccessControl.NONE;
     private boolean waitsForApply;
@@ -168,8 +168,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     }
 
     /** What SQL clients can change, once it has started. */
-    public ProjectEdits edits(boolean allowsAnonymousDdl, boolean allowsPython, boolean hasStrictDialect) {
-        isDialectStrict = hasStrictDialect;
+    public ProjectEdits edits(boolean allowsAnonymousDdl, boolean allowsPython) {
         DefinedRelations relations = new DefinedRelations(
                 () -> Optional.ofNullable(started).map(Started::factory).orElse(null), this::projectImage);
         return new ProjectEdits() {
@@ -233,11 +232,6 @@ public final class Service implements PipelineControl, AutoCloseable {
             @Override
             public boolean allowsAnonymousDdl() {
                 return allowsAnonymousDdl;
-            }
-
-            @Override
-            public boolean hasStrictDialect() {
-                return hasStrictDialect;
             }
 
             @Override
@@ -335,8 +329,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                 factory,
                 this::projectImage,
                 new TableWarnings(factory.graph(), supervisors::get, elsewhere),
-                () -> startup() != null,
-                isDialectStrict);
+                () -> startup() != null);
         checks = new ProjectChecks(factory, this::statuses, elsewhere);
     }
 

@@ -141,7 +141,10 @@ public final class PortableQuery {
     private static boolean isPortable(SqlToken before, SqlToken token) {
         return switch (token.kind()) {
             case QUOTED_IDENTIFIER -> true;
-            case STRING -> token.text().startsWith("'") && !(before.isIdentifier() && before.end() == token.start());
+            case STRING ->
+                token.text().startsWith("'")
+                        && !token.value().matches("-?\\d*\\.\\d+") // DuckDB rounds it to the scale of a decimal
+                        && !(before.isIdentifier() && before.end() == token.start());
             case WORD ->
                 token.isIdentifier()
                         ? !OTHER_MEANING.contains(upper(token.text()))

@@ -1,10 +1,8 @@
 package io.millrace.server.image;
 
 import io.millrace.base.privileges.Privileges;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.PortableDefinitions;
 import io.millrace.planner.catalog.RelationInputs;
-import io.millrace.planner.text.SqlDialect;
 import io.millrace.sql.table.ProjectRelations;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,9 +21,6 @@ import java.util.stream.Collectors;
  * @param schemas those besides {@code public}
  */
 public record ReadSchema(
-        SqlDialect dialect,
-        boolean strictDialect,
-        ClientTypes clientTypes,
         Set<String> schemas,
         List<Relation> relations,
         PortableDefinitions definitions,
@@ -33,8 +28,7 @@ public record ReadSchema(
         String timeZone) {
     private static final String UTC = "UTC";
 
-    public static final ReadSchema EMPTY =
-            new ReadSchema(SqlDialect.FLINK, false, ClientTypes.TEXT, Set.of(), List.of(), PortableDefinitions.NONE);
+    public static final ReadSchema EMPTY = new ReadSchema(Set.of(), List.of(), PortableDefinitions.NONE);
 
     /**
      * @param query empty unless it is a view among the definitions
@@ -62,14 +56,8 @@ public record ReadSchema(
     /** @param type in Flink SQL */
     public record Column(String name, String type) {}
 
-    public ReadSchema(
-            SqlDialect dialect,
-            boolean strictDialect,
-            ClientTypes clientTypes,
-            Set<String> schemas,
-            List<Relation> relations,
-            PortableDefinitions definitions) {
-        this(dialect, strictDialect, clientTypes, schemas, relations, definitions, Privileges.CLOSED, UTC);
+    public ReadSchema(Set<String> schemas, List<Relation> relations, PortableDefinitions definitions) {
+        this(schemas, relations, definitions, Privileges.CLOSED, UTC);
     }
 
     public ReadSchema {
@@ -81,11 +69,11 @@ public record ReadSchema(
     }
 
     public ReadSchema with(Privileges inForce) {
-        return new ReadSchema(dialect, strictDialect, clientTypes, schemas, relations, definitions, inForce, timeZone);
+        return new ReadSchema(schemas, relations, definitions, inForce, timeZone);
     }
 
     public ReadSchema in(String zone) {
-        return new ReadSchema(dialect, strictDialect, clientTypes, schemas, relations, definitions, privileges, zone);
+        return new ReadSchema(schemas, relations, definitions, privileges, zone);
     }
 
     /** One namespace for the projects that share a broker. A setting applies if all of them have it, and a view if no other relation has its name. */
@@ -111,13 +99,6 @@ public record ReadSchema(
                 .filter(name -> !Collections.disjoint(inputs.of(List.of(name), false), ambiguous))
                 .forEach(unusable::add);
         return new ReadSchema(
-                        all.stream().allMatch(each -> each.dialect == SqlDialect.POSTGRES)
-                                ? SqlDialect.POSTGRES
-                                : SqlDialect.FLINK,
-                        all.stream().allMatch(ReadSchema::strictDialect),
-                        all.stream().allMatch(each -> each.clientTypes == ClientTypes.POSTGRES)
-                                ? ClientTypes.POSTGRES
-                                : ClientTypes.TEXT,
                         all.stream().flatMap(each -> each.schemas.stream()).collect(Collectors.toSet()),
                         List.copyOf(relations.values()),
                         PortableDefinitions.union(all.stream()

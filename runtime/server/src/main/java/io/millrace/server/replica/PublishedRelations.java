@@ -6,7 +6,6 @@ import io.millrace.optimizer.build.Relation;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.catalog.RelationInputs;
 import io.millrace.planner.result.PlannedScript;
-import io.millrace.planner.text.SqlDialect;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
@@ -105,23 +104,8 @@ final class PublishedRelations implements ProjectRelations {
     }
 
     @Override
-    public boolean isPostgres() {
-        return known.schema().dialect() == SqlDialect.POSTGRES;
-    }
-
-    @Override
     public String timeZone() {
         return known.schema().timeZone();
-    }
-
-    @Override
-    public boolean hasStrictDialect() {
-        return known.schema().strictDialect();
-    }
-
-    @Override
-    public boolean needsExpansion(String name) {
-        return known.schema().definitions().views().containsKey(name);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.millrace.server.replica;
 import io.millrace.base.ProcessGauges;
 import io.millrace.base.privileges.Privileges;
 import io.millrace.kafka.KafkaClients;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.serve.log.TableCatalog;
@@ -36,7 +35,7 @@ public final class Replica implements AutoCloseable {
     private final ServedTables served;
     private final RefusedTopics refusedTopics;
     private final TableCatalog catalog;
-    private final ClientTypes ownTypes;
+
     private final Leaders leaders;
     private final ViewEngine engine;
     private final PublishedRelations relations;
@@ -44,11 +43,10 @@ public final class Replica implements AutoCloseable {
     private @Nullable List<ReadSchema> schemas;
     private long rightsCheckedNanos = System.nanoTime();
 
-    /** @param ownTypes {@code POSTGRES} overrides the setting of the leaders */
-    public Replica(String bootstrapServers, ServedTables served, TableCatalog catalog, ClientTypes ownTypes) {
+    public Replica(String bootstrapServers, ServedTables served, TableCatalog catalog) {
         this.served = served;
         this.catalog = catalog;
-        this.ownTypes = ownTypes;
+
         this.engine = new ViewEngine(bootstrapServers);
         this.relations = new PublishedRelations(served, engine);
         this.leaders = new Leaders(KafkaClients.of(bootstrapServers, "millrace-replica"));
@@ -111,10 +109,8 @@ public final class Replica implements AutoCloseable {
         ReadDefinitions definitions = relations.definitions();
         served.setPolicyEvaluator(new SqlPolicies(served, () -> definitions));
         UserTypes types = relations.definitions().types();
-        served.setTypes(new ColumnTypes(
-                ownTypes == ClientTypes.POSTGRES ? ownTypes : schema.clientTypes(),
-                types::labels,
-                types.collations()::findOrDefault));
+        served.setTypes(new ColumnTypes(types::labels, types.collations()::findOrDefault));
+
         served.setCreatedIndexes(served.createdIndexes()); // their expressions may use the new functions
     }
 

@@ -18,7 +18,6 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.EditableSyntax;
-import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.serve.rights.UserRights;
@@ -187,12 +186,6 @@ public final class DefinedRelations implements ProjectRelations {
     @Override
     public String timeZone() {
         return ZoneId.systemDefault().getId();
-    }
-
-    @Override
-    public boolean isPostgres() {
-        ProjectPipelineFactory factory = started.get();
-        return factory != null && SqlDialect.of(factory.project().variables()) == SqlDialect.POSTGRES;
     }
 
     @Override

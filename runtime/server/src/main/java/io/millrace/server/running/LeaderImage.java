@@ -5,12 +5,10 @@ import io.millrace.engine.align.Read;
 import io.millrace.engine.align.TablePoint;
 import io.millrace.engine.align.Timeline;
 import io.millrace.kafka.ProcessLead;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.PortableDefinitions;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.RelationInputs;
 import io.millrace.planner.result.PlannedTable;
-import io.millrace.planner.text.SqlDialect;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableDescriptor;
@@ -50,7 +48,6 @@ public final class LeaderImage implements ImageSource {
     private final Timeline timeline;
     private final TableWarnings conditions;
     private final BooleanSupplier isStarting;
-    private final boolean hasStrictDialect;
 
     // Of the thread that captures.
     private final Map<String, KnownPoint> points = new HashMap<>();
@@ -72,15 +69,13 @@ public final class LeaderImage implements ImageSource {
             ProjectPipelineFactory factory,
             Supplier<ProjectImage> images,
             TableWarnings conditions,
-            BooleanSupplier isStarting,
-            boolean hasStrictDialect) {
+            BooleanSupplier isStarting) {
         this.projectId = projectId;
         this.factory = factory;
         this.images = images;
         this.timeline = factory.graph().timeline();
         this.conditions = conditions;
         this.isStarting = isStarting;
-        this.hasStrictDialect = hasStrictDialect;
     }
 
     @Override
@@ -170,14 +165,7 @@ public final class LeaderImage implements ImageSource {
                         inputs.direct(relation.name()),
                         recorded.idOf(relation.name())))
                 .toList();
-        Map<String, String> variables = factory.project().variables();
-        return new ReadSchema(
-                        SqlDialect.of(variables),
-                        hasStrictDialect,
-                        ClientTypes.of(variables),
-                        catalog.names().schemas(),
-                        relations,
-                        definitions)
+        return new ReadSchema(catalog.names().schemas(), relations, definitions)
                 .in(ZoneId.systemDefault().getId());
     }
 

@@ -52,7 +52,7 @@ class StoredImageTest {
                         ReadSchema::privileges)
                 .containsExactly("v", true, Privileges.CLOSED);
         assertStable("""
-        {"dialect":"POSTGRES","strictDialect":true,"clientTypes":"TEXT","schemas":["report"],
+                {"schemas":["report"],
          "relations":[{"name":"v","kind":"VIEW","query":"","columns":[{"name":"id","type":"INT"}],"inputs":["t"],"id":"w"}],
          "definitions":{"types":{"e":["create type e as enum ( 'b' , 'a' )"]},"views":{"v":"create view v as select id from t"},
                         "functions":{},"otherFunctions":["f"]},

@@ -7,14 +7,15 @@ import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextValues;
 import java.math.BigDecimal;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the values of parameters into a query, as literals of their types. A query is planned each time it runs, for the tables of that
- * moment, so nothing would be gained by keeping them apart.
+ * Puts the values of parameters into a query of the catalog, as literals of their types. It is planned each time it runs,
+ * so nothing would be gained by keeping them apart.
  */
 public final class Arguments {
     private static final int MAX_DECIMAL_DIGITS = 38;
@@ -66,6 +67,15 @@ public final class Arguments {
                     "Round it, or send it as a double.");
         }
         return "DECIMAL(" + digits + "," + scale + ")";
+    }
+
+    public static List<@Nullable String> texts(List<@Nullable Object> values, List<SqlType> types) {
+        List<@Nullable String> texts = new ArrayList<>();
+        for (int i = 0; i < types.size(); i++) {
+            Object value = values.get(i);
+            texts.add(value == null ? null : text(value, types.get(i)));
+        }
+        return texts;
     }
 
     /** A value in PostgreSQL's text format. */

@@ -1,7 +1,5 @@
 package io.millrace.sql.duck;
 
-import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import java.util.ArrayList;
@@ -10,14 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Rewrites one call of a function that has another name, syntax or meaning in DuckDB. Most go to {@code expressions.sql}. */
 final class Calls {
-    private static final Pattern FORMAT_SPECIFIER = Pattern.compile("%[-\\d$*]*+[sIL]");
-    private static final Pattern BRACES = Pattern.compile("\\{[^{}]*+}");
-
     /** The prefix of a macro that takes the place of a function of DuckDB. */
     static final String REPLACING = "postgres_";
 
@@ -79,28 +73,13 @@ final class Calls {
             return plain();
         }
         List<Token> special = switch (name) {
-            case "nextval", "currval", "setval" -> call(REPLACING + name, dialect.apply(withoutRegclass()));
             case "format" -> format(arguments);
-            case "concat", "concat_ws" ->
-                inside.stream().anyMatch(token -> token.is("columns"))
-                        ? null
-                        : call(name, joined(arguments, this::output));
+            case "concat", "concat_ws" -> call(name, joined(arguments, this::output));
             case "substring", "substr" -> substring();
             case "extract", "date_part" -> field(divides);
-            case "to_char" -> withTemplate("strftime(", arguments, ")");
-            case "to_date" -> withTemplate("CAST(strptime(", arguments, ") AS DATE)");
-            case "to_timestamp" ->
-                arguments.size() == 2 ? withTemplate("CAST(strptime(", arguments, ") AS TIMESTAMPTZ)") : null;
-            case "date_trunc" -> dateTrunc(arguments);
             case "array_agg", "string_agg" -> sortedIfDistinct(arguments);
             case "json_agg" -> Dialect.between(function, "to_json(", call("list", dialect.apply(inside)), ")");
             case "cardinality" -> Dialect.between(function, "CAST(", plain(), "AS INTEGER)");
-            case "json_extract_path", "json_extract_path_text" -> jsonPath(arguments);
-            case "percentile_cont" -> percentile();
-            case "round" ->
-                divides && arguments.size() == 2 && allowsMacrosByType(inside)
-                        ? call("round_quotient", dialect.apply(inside))
-                        : null;
             case "sum" -> divides ? sum() : null;
             default -> null;
         };
@@ -144,11 +123,7 @@ final class Calls {
         return all;
     }
 
-    private @Nullable List<Token> format(List<List<Token>> arguments) {
-        String template = Dialect.constantText(arguments.get(0));
-        if (template != null && arguments.size() > 1 && isDuckDbTemplate(template)) {
-            return null;
-        }
+    private List<Token> format(List<List<Token>> arguments) {
         List<List<Token>> values = arguments.subList(1, arguments.size());
         List<Token> all = new ArrayList<>(dialect.apply(arguments.get(0)));
         if (values.size() == 1 && values.get(0).get(0).is("variadic")) {
@@ -158,12 +133,6 @@ final class Calls {
             all.addAll(Dialect.between(function, ", [", joined(values, this::output), "]"));
         }
         return call("format_template", all);
-    }
-
-    /** Whether it is written for DuckDB's {@code format}: it has braces, and PostgreSQL would not use any argument. */
-    static boolean isDuckDbTemplate(String template) {
-        return BRACES.matcher(template).find()
-                && !FORMAT_SPECIFIER.matcher(template).find();
     }
 
     private List<Token> output(List<Token> value) {
@@ -209,52 +178,6 @@ final class Calls {
         return Dialect.between(function, "CAST(date_part(" + Token.string(field) + ",", value, ") AS " + type + ")");
     }
 
-    private List<Token> withTemplate(String before, List<List<Token>> arguments, String after) {
-        String text = arguments.size() == 2 ? Dialect.constantText(arguments.get(1)) : null;
-        Token last = arguments.get(arguments.size() - 1).get(0);
-        String format =
-                StrftimeFormat.of(name, text == null ? last.as("") : new Token(Token.Kind.STRING, text, last.offset()));
-        return Dialect.between(function, before, dialect.apply(arguments.get(0)), ", " + Token.string(format) + after);
-    }
-
-    /** DuckDB begins a century with the year 00, and PostgreSQL with 01. */
-    private @Nullable List<Token> dateTrunc(List<List<Token>> arguments) {
-        String field = Dialect.constantText(arguments.get(0));
-        if (field != null && field.matches("(?i)(cent|millenn).*")) {
-            throw new SqlFailure(
-                    SqlState.NOT_SUPPORTED, "date_trunc does not support \"" + field + "\"", null, function.offset());
-        }
-        return null;
-    }
-
-    private @Nullable List<Token> jsonPath(List<List<Token>> arguments) {
-        String step = arguments.size() == 2 ? Dialect.constantText(arguments.get(1)) : null;
-        if (step != null && (step.startsWith("$") || step.startsWith("/"))) {
-            return null; // a path in DuckDB's notation
-        }
-        List<Token> all = new ArrayList<>(dialect.apply(arguments.get(0)));
-        List<Token> steps = joined(arguments.subList(1, arguments.size()), UnaryOperator.identity());
-        all.addAll(Dialect.between(function, ", json_pointer([", steps, "])"));
-        return call(name, all);
-    }
-
-    /** DuckDB would round the result to the scale of a decimal. Only numbers and intervals can be multiplied, as in PostgreSQL. */
-    private @Nullable List<Token> percentile() {
-        Tokens after = new Tokens(suffix);
-        if (!after.take("within", "group")) {
-            return null;
-        }
-        Tokens order = new Tokens(after.inBrackets());
-        order.expect("order", "by");
-        List<Token> call = Dialect.between(function, "percentile_cont(", dialect.apply(inside), ")");
-        List<Token> value = dialect.apply(order.until(Set.of("asc", "desc", "nulls")));
-        call.addAll(Dialect.between(function, "WITHIN GROUP (ORDER BY 1::DOUBLE * (", value, ")"));
-        call.addAll(order.rest());
-        call.add(function.as(")"));
-        call.addAll(dialect.apply(after.rest()));
-        return call;
-    }
-
     /** PostgreSQL collects distinct values in ascending order. */
     private @Nullable List<Token> sortedIfDistinct(List<List<Token>> arguments) {
         List<Token> first = arguments.get(0);
@@ -279,12 +202,5 @@ final class Calls {
         return tokens.isAtEnd() && allowsMacrosByType(value)
                 ? call("sum", Dialect.between(function, target, dialect.apply(value), ")"))
                 : null;
-    }
-
-    /** Sequences have no object ids, so their names stay text. */
-    private List<Token> withoutRegclass() {
-        return inside.stream()
-                .map(token -> token.is("regclass") ? new Token(Token.Kind.WORD, "text", token.offset()) : token)
-                .toList();
     }
 }

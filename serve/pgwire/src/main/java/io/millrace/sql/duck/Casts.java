@@ -1,7 +1,5 @@
 package io.millrace.sql.duck;
 
-import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.ArrayText;
 import io.millrace.sql.type.BaseType;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Casts {
     private static final Set<String> OBJECT_TYPES = Set.of("regclass", "regtype", "regnamespace");
     private static final Set<String> BOOLEANS = Set.of("bool", "boolean");
-    private static final Set<String> NUMBERS = Set.of("numeric", "decimal");
+
     private static final Map<String, String> TYPES = Map.ofEntries(
             Map.entry("numeric", "DECIMAL(38,10)"),
             Map.entry("decimal", "DECIMAL(38,10)"),
@@ -32,11 +30,8 @@ final class Casts {
 
     private Casts() {}
 
-    /**
-     * @param next the type of a cast that follows at once
-     * @param divides whether the statement has a division anywhere
-     */
-    static List<Token> of(List<Token> operand, TypeName type, @Nullable TypeName next, boolean divides) {
+    /** @param next the type of a cast that follows at once */
+    static List<Token> of(List<Token> operand, TypeName type, @Nullable TypeName next) {
         Token at = type.first();
         Token only = operand.size() == 1 ? operand.get(0) : at.as("");
         String literal = only.kind() == Token.Kind.STRING ? only.text() : null;
@@ -48,24 +43,10 @@ final class Casts {
             return Dialect.between(at, macro + "(", operand, ")");
         } else if (type.isText()) {
             return text(operand, type);
-        } else if (type.name().equals("jsonb")) {
-            // Equal values get equal texts.
-            return Dialect.between(at, "CAST(json_normalize(", plain(operand, type), ") AS JSON)");
-        } else if (type.name().startsWith("time")
-                && type.modifiers().stream().anyMatch(digits -> digits.text().matches("[1245]"))) {
-            throw new SqlFailure(
-                    SqlState.NOT_SUPPORTED, "a time can be rounded to 0, 3 or 6 digits only", null, at.offset());
         } else if (literal != null && (type.name().equals("bytea") || BOOLEANS.contains(type.name()))) {
             return plain(List.of(only.as(literal(literal, type.name()))), type);
         } else if (literal != null && type.name().equals("regproc")) {
             return List.of(only.as(Token.string(literal.replace("pg_catalog.", ""))));
-        } else if (NUMBERS.contains(type.name())
-                && type.modifiers().isEmpty()
-                && (literal != null || only.kind() == Token.Kind.NUMBER)
-                && only.text().matches("-?\\d+\\.\\d{11,}")) {
-            return List.of(only.as("(" + only.text() + ")"));
-        } else if (NUMBERS.contains(type.name()) && divides && literal == null && Calls.allowsMacrosByType(operand)) {
-            return plain(Dialect.between(at, "quotient_text(", operand, ")"), type);
         }
         return plain(operand, type);
     }

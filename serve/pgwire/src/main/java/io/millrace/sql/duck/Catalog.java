@@ -5,17 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.base.SearchPath;
 import io.millrace.kafka.ServedIndex;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.postgres.FormatTemplate;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
-import io.millrace.sql.table.GeneratedKey;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.ProjectRelations.Kind;
 import io.millrace.sql.table.ProjectRelations.Relation;
-import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.UncommittedTables;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
@@ -34,7 +31,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps a view in DuckDB for each served table, view and source, and the rows from which {@code catalog.sql} makes PostgreSQL's catalog. */
+/** Keeps the rows from which {@code catalog.sql} makes PostgreSQL's catalog. */
 final class Catalog {
     static final String SEARCH_PATH = "SET search_path = 'public,millrace_catalog'";
     static final String INFORMATION = "millrace_information";
@@ -93,7 +90,6 @@ final class Catalog {
     }
 
     /** Takes up tables, views and sources that have come, gone or changed. */
-    @SuppressWarnings("try") // making a view binds its scan
     synchronized void update(ServedTables tables, ProjectRelations project) throws SQLException {
         long revision = tables.revision();
         UncommittedTables own = project.uncommitted();
@@ -124,7 +120,7 @@ final class Catalog {
                 sql,
                 "served_schemas",
                 schemas.stream().map(schema -> row(schemaId(schema), schema)).toList());
-        replaceViews(now, sql);
+
         insert(
                 sql.append("DELETE FROM served_indexes;"),
                 "served_indexes",
@@ -138,17 +134,12 @@ final class Catalog {
         insert(
                 sql,
                 "served_columns",
-                now.stream()
-                        .flatMap(table -> columnRows(table, tables.types().clients()).stream())
-                        .toList());
+                now.stream().flatMap(table -> columnRows(table).stream()).toList());
         sql.append("""
                 DELETE FROM known_relations WHERE relation_schema <> 'pg_catalog';
                 INSERT INTO known_relations SELECT oid, relname, served_schema FROM pg_class_rows;""");
-        Map<String, Scannable> bySignature = new HashMap<>();
-        now.forEach(table -> bySignature.put(ScanSql.signature(table), Scannable.of(table, List.of())));
         execute("BEGIN");
-        try (TableScan.Reading unused =
-                new TableScan.Reading((signature, number) -> bySignature.get(signature), () -> {})) {
+        try {
             execute(sql.toString());
         } catch (SQLException e) {
             execute("ROLLBACK");
@@ -183,34 +174,6 @@ final class Catalog {
                 .filter(each -> !each.kind().isServed() && names.add(each.name()))
                 .forEach(all::add);
         return all;
-    }
-
-    /** Only those that change, since the tables of a project come one by one. DuckDB ignores the case of their names. */
-    private void replaceViews(List<TableDescriptor> now, StringBuilder sql) {
-        Set<TableDescriptor> kept = new HashSet<>(shown);
-        kept.retainAll(new HashSet<>(now));
-        Set<String> changed = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        Stream.concat(shown.stream(), now.stream())
-                .filter(table -> !kept.contains(table))
-                .forEach(table -> changed.add(table.name()));
-        shown.stream()
-                .filter(table -> !kept.contains(table))
-                .flatMap(table ->
-                        Stream.of(table.name(), GeneratedKey.relation(table)).distinct())
-                .forEach(name -> sql.append("DROP VIEW IF EXISTS public." + Token.name(name) + ";"));
-        for (TableDescriptor table : now) {
-            if (changed.contains(table.name())) {
-                sql.append(view(table.name(), ScanSql.select(table, table.columns())));
-                sql.append(
-                        GeneratedKey.isIn(table)
-                                ? view(GeneratedKey.relation(table), ScanSql.select(table, table.storedColumns()))
-                                : "");
-            }
-        }
-    }
-
-    private static String view(String name, String query) {
-        return "CREATE OR REPLACE VIEW public." + Token.name(name) + " AS " + query + ";";
     }
 
     /** A hash of the identity, so that it is the same after a restart and on a replica, unless two collide. */
@@ -265,11 +228,11 @@ final class Catalog {
                                 term -> Token.string(term.isExpression() ? term.text() : Clause.quoted(term.text())))));
     }
 
-    private List<String> columnRows(TableDescriptor table, ClientTypes clients) {
+    private List<String> columnRows(TableDescriptor table) {
         int id = id(table.name());
         List<String> columns = new ArrayList<>();
         for (TableColumn column : table.columns()) {
-            SqlType type = SqlType.forClients(column.type(), clients);
+            SqlType type = SqlType.forClients(column.type());
             int keyPosition = table.visibleKey().indexOf(column.name()) + 1;
             columns.add(row(
                     id,

@@ -49,8 +49,9 @@ final class CatalogRelations {
         return relations;
     }
 
-    static boolean has(String name) {
-        return ALL.containsKey(name);
+    static boolean has(String name, boolean isInformation) {
+        Relation found = ALL.get(name);
+        return found != null && found.isInformation() == isInformation;
     }
 
     static boolean isArrayOfIds(String column) {

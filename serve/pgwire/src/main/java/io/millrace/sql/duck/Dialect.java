@@ -2,6 +2,7 @@ package io.millrace.sql.duck;
 
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import java.util.ArrayDeque;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites what PostgreSQL's clients send and DuckDB does not know, or would understand differently. It works on tokens, one pair of
+ * Rewrites what PostgreSQL's clients ask of the catalog and DuckDB does not know, or would understand differently. It works on tokens, one pair of
  * brackets at a time, so nothing inside a string or a quoted name is ever touched. It reads operands and operators in turn, and leaves
  * calls to {@link Calls} and casts to {@link Casts}.
  */
@@ -61,8 +62,8 @@ final class Dialect {
 
     static DuckText translate(List<Token> query, QueryContext context) {
         SessionValues values = new SessionValues(context, query);
-        List<Token> typed = UntypedLiterals.withCasts(inColumnOrder(withoutSchemas(query)), values.tables());
-        return new DuckText(new Dialect(typed, values, divides(query)).rewritten());
+
+        return new DuckText(new Dialect(inColumnOrder(withoutSchemas(query)), values, divides(query)).rewritten());
     }
 
     /** Drivers such as Arrow's list the columns of a table without ORDER BY, and rely on PostgreSQL's storage for their order. */
@@ -166,6 +167,11 @@ final class Dialect {
             name(in.next());
         } else {
             out.add(in.next());
+            if (in.peek(-1).text().startsWith("{")
+                    && CatalogRelations.isArrayOfIds(in.peek(-3).text())) {
+                castOperand(
+                        start, TypeName.read(new Tokens(Statements.of("int8[]").getFirst()))); // as in polroles = '{0}'
+            }
         }
         postfixes(start);
     }
@@ -189,7 +195,7 @@ final class Dialect {
             Token string = in.next();
             out.addAll(
                     name.isOneOf(Set.of("bytea", "jsonb", "numeric"))
-                            ? Casts.of(List.of(string), TypeName.read(new Tokens(List.of(name))), null, divides)
+                            ? Casts.of(List.of(string), TypeName.read(new Tokens(List.of(name))), null)
                             : List.of(name, string));
         } else if (name.isOneOf(LITERAL_TYPES)
                 && in.peek(2).is("zone")
@@ -209,10 +215,6 @@ final class Dialect {
             call(name.as("pg_settings_value"));
         } else if (name.isOneOf(SessionValues.FUNCTIONS)) {
             out.add(name.as(values.ofCall(name, in.inBrackets())));
-        } else if (in.peek(-2).is("tablesample")
-                && !name.is("reservoir")
-                && in.peek(2).is(")")) {
-            out.addAll(between(name, name.sql() + "(", in.inBrackets(), "PERCENT)")); // DuckDB would count rows
         } else if (name.is("exists") && in.peek(1).is("select") && in.peek(2).is("from")) {
             List<Token> query = new ArrayList<>(in.inBrackets());
             query.add(1, new Token(Token.Kind.NUMBER, "1", name.offset())); // DuckDB needs a select list
@@ -227,13 +229,7 @@ final class Dialect {
     private void call(Token function) {
         boolean isTable = clause.equals("from") && in.peek(-2).isOneOf(Set.of(",", "from"));
         List<Token> inside = in.inBrackets();
-        // DuckDB's templates take a whole number for %d, and would write a decimal with a point.
-        boolean dividesHere = function.isOneOf(Set.of("format", "printf")) ? divides(inside) : divides;
-        // An average is a quotient too.
-        boolean roundsQuotient = function.is("round") && values.averages();
-        List<Token> call = new Calls(
-                        function, inside, callSuffix(), part -> new Dialect(part, values, dividesHere).rewritten())
-                .rewritten(divides || roundsQuotient);
+        List<Token> call = new Calls(function, inside, callSuffix(), this::inner).rewritten(divides);
         if (function.is("generate_series") && clause.equals("select")) {
             out.addAll(between(function, "unnest(", call, ")"));
         } else if (function.is("string_to_array") && isTable) {
@@ -269,7 +265,7 @@ final class Dialect {
         TypeName type = TypeName.read(inside);
         if (inside.isAtEnd()) {
             List<Token> whole = operand.size() == 1 ? operand : between(cast, "(", operand, ")");
-            out.addAll(between(cast, "(", Casts.of(whole, type, nextCast(), divides), ")"));
+            out.addAll(between(cast, "(", Casts.of(whole, type, nextCast()), ")"));
         } else {
             out.addAll(between(cast, "CAST(", operand, "AS"));
             out.addAll(written);
@@ -303,23 +299,9 @@ final class Dialect {
 
     private void castOperand(int start, TypeName type) {
         List<Token> operand = out.subList(start, out.size());
-        List<Token> cast = Casts.of(List.copyOf(operand), type, nextCast(), divides);
+        List<Token> cast = Casts.of(List.copyOf(operand), type, nextCast());
         operand.clear();
-        boolean isJsonb = type.name().equals("jsonb") && !in.peek().is("::");
-        if (isJsonb && in.peek().is("||")) {
-            throw new SqlFailure(
-                    SqlState.NOT_SUPPORTED,
-                    "the operator || is not supported for jsonb",
-                    "json_merge_patch merges objects.",
-                    in.peek().offset());
-        }
         out.addAll(cast);
-        if (isJsonb && in.peek().isOneOf(Set.of("=", "<>", "!=")) && in.peek(1).kind() == Token.Kind.STRING) {
-            out.add(in.next());
-            int other = out.size();
-            out.addAll(Casts.of(List.of(in.next()), type, null, divides));
-            postfixes(other);
-        }
     }
 
     private @Nullable TypeName nextCast() {
@@ -341,12 +323,6 @@ final class Dialect {
             like(token);
         } else if (token.is("similar") && in.take("to")) {
             similarTo(token);
-        } else if ((token.is("#>") || token.is("#>>")) && isAtOperand()) {
-            jsonPath(token);
-        } else if (token.is("zone") && in.peek().text().matches("(?i)(UTC|GMT)[+-]\\d+")) {
-            // PostgreSQL counts such an offset to the west, as the names in Etc do.
-            out.add(token);
-            out.add(token.as(Token.string("Etc/GMT" + in.next().text().substring(3))));
         } else if (isBeforeArrayText(token, "=", "any") || isBeforeArrayText(token, "<>", "all")) {
             in.next();
             String elements = Casts.elements(in.inBrackets().get(0), "");
@@ -397,15 +373,5 @@ final class Dialect {
         }
         out.add(similar.as("SIMILAR TO"));
         out.add(pattern == null ? given : given.as(Token.string(Patterns.regularExpression(pattern))));
-    }
-
-    private void jsonPath(Token operator) {
-        out.add(operator.as(operator.text().replace('#', '-') + " json_pointer("));
-        if (in.peek().kind() == Token.Kind.STRING && !in.peek(1).is("::")) {
-            out.add(operator.as("[" + Casts.elements(in.next(), "") + "]"));
-        } else {
-            operand();
-        }
-        out.add(operator.as(")"));
     }
 }

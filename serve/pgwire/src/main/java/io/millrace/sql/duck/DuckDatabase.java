@@ -8,7 +8,6 @@ import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.exec.PlanCache;
 import io.millrace.sql.exec.ReadEnvironment;
 import io.millrace.sql.exec.ReadPlan;
-import io.millrace.sql.exec.ScanSelections;
 import io.millrace.sql.exec.StatementStatistics;
 import io.millrace.sql.plan.DuckDbLibrary;
 import io.millrace.sql.plan.PrintedQuery;
@@ -17,7 +16,6 @@ import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.sql.Connection;
@@ -25,14 +23,14 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.duckdb.DuckDBDriver;
 import org.jspecify.annotations.Nullable;
 
@@ -84,26 +82,34 @@ public final class DuckDatabase implements AutoCloseable {
         return statistics;
     }
 
-    /** Whether a query names a relation, function or type of PostgreSQL's catalog, which only DuckDB has. */
-    public static boolean readsCatalog(List<Token> query) {
-        for (Tokens in = new Tokens(query); !in.isAtEnd(); ) {
-            Token token = in.next();
-            String name = token.isName() ? token.text().toLowerCase(Locale.ROOT) : "";
-            if (name.startsWith("pg_")
-                    || name.equals("information_schema")
-                    || (in.peek().is("(") && Scripts.isCatalogFunction(name))
-                    || (in.peek(-2).isOneOf(Set.of("::", "as"))
-                            && name.matches("oid|reg(class|type|proc|namespace)"))) {
-                return true;
-            }
+    /**
+     * Whether a query reads PostgreSQL's catalog, which only DuckDB has: one of its relations, or a function or type over them.
+     *
+     * @throws SqlFailure if it also reads anything else
+     */
+    public boolean readsCatalog(List<Token> query, Supplier<QueryContext> context) {
+        if (!QueryGuard.mayReadCatalog(query)) {
+            return false;
         }
-        return false;
+        try (DuckQuery parsed = query(query, PlannedRun.OF_CATALOG, context.get())) {
+            return parsed.readsCatalog();
+        }
     }
 
-    /** Runs a query without parameters, or its {@code EXPLAIN}. */
-    public Rows run(List<Token> query, ScanSelections selections, QueryContext context) {
-        DuckQuery running = query(query, PlannedRun.ofText(selections), context);
-        running.start(false);
+    /** Runs such a query without parameters, or its {@code EXPLAIN}. */
+    public Rows runOfCatalog(List<Token> query, QueryContext context) {
+        DuckQuery running = query(query, PlannedRun.OF_CATALOG, context);
+        running.start();
+        return running;
+    }
+
+    /** Runs a query of the server's own over the tables of a context, without the binder. The caller knows that DuckDB gives it the right meaning. */
+    public Rows runUnplanned(List<Token> query, QueryContext context) {
+        String tables = context.tables().values().stream()
+                .map(table -> ScanSql.commonTable(table.descriptor()))
+                .collect(Collectors.joining(", ", "WITH ", " "));
+        DuckQuery running = query(query, PlannedRun.over(tables), context);
+        running.start();
         return running;
     }
 
@@ -122,29 +128,22 @@ public final class DuckDatabase implements AutoCloseable {
         PrintedQuery printed = print(plan);
         DuckQuery running = query(
                 Lists.append(explain, new Token(Token.Kind.SQL, printed.sql(), -1)),
-                new PlannedRun(printed, plan.computed(), plan.selections(environment), environment.session()),
+                new PlannedRun(
+                        printed,
+                        "",
+                        plan.computed()
+                                .or(() -> plan.given()
+                                        .map(table -> new ProjectRelations.Computed(
+                                                table,
+                                                reader -> environment.given().scannable(table)))),
+                        plan.selections(environment),
+                        environment.session()),
                 context);
         running.start(columns);
         return running;
     }
 
-    /** Whether a query may call {@code format} with one of DuckDB's templates, which PostgreSQL would return as it is. */
-    public static boolean hasOwnTemplate(List<Token> query) {
-        return IntStream.range(2, query.size())
-                .anyMatch(i -> query.get(i - 2).is("format")
-                        && query.get(i - 1).is("(")
-                        && (query.get(i).kind() == Token.Kind.PARAMETER
-                                || Calls.isDuckDbTemplate(query.get(i).text())));
-    }
-
-    /** Runs the query of a write, which may convert only what PostgreSQL converts. */
-    public Rows runStrictly(List<Token> query, ScanSelections selections, QueryContext context) {
-        DuckQuery running = query(query, PlannedRun.ofText(selections), context);
-        running.start(true);
-        return running;
-    }
-
-    /** The columns of such a query, without running it. */
+    /** The columns of a query of the catalog, without running it. */
     public List<ResultColumn> describe(List<Token> query, QueryContext context) {
         try (DuckQuery described = query(query, context)) {
             return described.describe();
@@ -169,7 +168,7 @@ public final class DuckDatabase implements AutoCloseable {
     }
 
     private DuckQuery query(List<Token> query, QueryContext context) {
-        return query(query, PlannedRun.ofText(ScanSelections.NONE), context);
+        return query(query, PlannedRun.OF_CATALOG, context);
     }
 
     private DuckQuery query(List<Token> query, PlannedRun planned, QueryContext context) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.CpuShares;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.TableColumn;
-import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.plan.PrintedQuery;
 import io.millrace.sql.table.Rows;
@@ -21,10 +20,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -48,20 +45,18 @@ final class DuckQuery implements Rows {
     private final NativeMemory memory;
     private final UnservedRelations unserved;
     private final Future<?> watch;
-    private final Map<String, TableDescriptor> scanned = new HashMap<>();
 
-    /** Null if the query is a client's text. */
+    /** Null if the query is a text that the binder has not seen. */
     private final @Nullable PrintedQuery printed;
 
-    private DuckText query;
+    private final DuckText query;
     private DuckText text;
     private TableScan.@Nullable Reading scans;
     private @Nullable PreparedStatement statement;
     private @Nullable ResultSet result;
     private List<ResultColumn> columns = List.of();
     private ValueSizes.Limits limits = new ValueSizes.Limits(0, false);
-    private boolean isStrict;
-    private boolean isStarted;
+
     private boolean isClosed;
 
     /** Why DuckDB was interrupted. It may notice only at the next fetch, when the session's timeout has started again. */
@@ -89,7 +84,8 @@ final class DuckQuery implements Rows {
         this.context = context;
 
         this.unserved = new UnservedRelations(database, context);
-        this.query = printed != null ? new DuckText(tokens.rest()) : Dialect.translate(tokens.rest(), context);
+        DuckText own = printed != null ? new DuckText(tokens.rest()) : Dialect.translate(tokens.rest(), context);
+        this.query = planned.tables().isEmpty() ? own : own.between(planned.tables() + "SELECT * FROM (", ")");
         this.text = isExplained ? query.between(explain, "") : query;
         this.memory = new NativeMemory(database.memoryBytes());
         this.connection = database.borrow(statement);
@@ -126,6 +122,15 @@ final class DuckQuery implements Rows {
         context.cancellation().check();
     }
 
+    /** See {@link DuckDatabase#readsCatalog}. */
+    boolean readsCatalog() {
+        try {
+            return new QueryGuard(query, unserved::unknown, connection.jdbc()).readsCatalog();
+        } catch (SQLException e) {
+            throw failed(e);
+        }
+    }
+
     /** Closes the query if it fails. */
     <T> T prepare(Use<T> use) {
         isWorking = true;
@@ -134,31 +139,11 @@ final class DuckQuery implements Rows {
         try (reading) {
             if (printed != null) {
                 printed.kernels().open(this::checkInterrupted, planned.session());
-                connection.setZone(context.zone());
-                statement = connection.jdbc().prepareStatement(text.sql());
-                return use.of(statement);
+            } else if (planned.isOfCatalog()) {
+                provideCatalog();
             }
-            JsonNode tree = new QueryGuard(query, context.tables().keySet()).check(connection.jdbc());
-            unserved.provide(tree, connection);
-            Scripts.requireSmallExpansion(tree);
-            limits = ValueSizes.limits(tree, this::rowsOf, database.memoryBytes());
-            connection.setValueLimit(valueLimitBytes());
             connection.setZone(context.zone());
-            if (SessionValues.needsVariable(text.sql())) {
-                DuckConnection.execute(
-                        connection.jdbc(),
-                        "SET VARIABLE session = "
-                                + Token.string(SessionValues.variable(
-                                        context, context.relations(), database.policies(), text.sql())));
-            }
-            if (isStrict) {
-                new StrictTypes(query).check(tree, connection.jdbc());
-            }
             statement = connection.jdbc().prepareStatement(text.sql());
-            if (isStarted && !isExplained && correctByTypes(tree)) {
-                statement.close();
-                statement = connection.jdbc().prepareStatement(text.sql());
-            }
             return use.of(statement);
         } catch (SQLException e) {
             throw failed(e);
@@ -170,39 +155,23 @@ final class DuckQuery implements Rows {
         }
     }
 
-    /** Returns whether the text has changed; see {@link BoundPlan}. */
-    private boolean correctByTypes(JsonNode tree) throws SQLException {
-        boolean mayCountDays = !context.zone().getRules().isFixedOffset() && BoundPlan.subtracts(tree);
-        boolean mayRound = BoundPlan.combinesValues(tree) && mayHaveWideDecimals(tree);
-        if (!mayCountDays && !mayRound) {
-            return false;
+    private void provideCatalog() throws SQLException {
+        JsonNode tree = new QueryGuard(query, unserved::unknown, connection.jdbc()).check();
+        unserved.provide(tree, connection);
+        Scripts.requireSmallExpansion(tree);
+        limits = ValueSizes.limits(tree, database.memoryBytes());
+        connection.setValueLimit(valueLimitBytes());
+        if (SessionValues.needsVariable(text.sql())) {
+            DuckConnection.execute(
+                    connection.jdbc(),
+                    "SET VARIABLE session = "
+                            + Token.string(SessionValues.variable(
+                                    context, context.relations(), database.policies(), text.sql())));
         }
-        BoundPlan plan = new BoundPlan(query, scanned.values(), connection.jdbc());
-        if (mayRound) {
-            plan.refuseRounding(tree);
-        }
-        Optional<String> corrected = mayCountDays ? plan.withElapsedTimes() : Optional.empty();
-        if (corrected.isPresent()) {
-            query = new DuckText(List.of(new Token(Token.Kind.SQL, corrected.get(), -1)));
-            text = query;
-        }
-        return corrected.isPresent();
-    }
-
-    private boolean mayHaveWideDecimals(JsonNode tree) {
-        return tree.findValuesAsText("function_name").contains("sum")
-                || scanned.values().stream()
-                        .flatMap(table -> table.columns().stream())
-                        .anyMatch(column -> column.type().startsWith("DECIMAL(3"));
     }
 
     private long valueLimitBytes() {
         return limits.generatorBytes() > 0 ? limits.generatorBytes() : ValueSizes.maxValueBytes(database.memoryBytes());
-    }
-
-    private long rowsOf(String table) {
-        TableMoment found = context.tables().get(table);
-        return found == null ? Long.MAX_VALUE : found.size();
     }
 
     private void betweenChunks() {
@@ -211,12 +180,13 @@ final class DuckQuery implements Rows {
     }
 
     private Scannable scan(String signature, int number) {
-        Scannable table = planned.computed()
+        if (planned.isOfCatalog()) {
+            throw new IllegalStateException("A query of the catalog scans " + signature);
+        }
+        return planned.computed()
                 .filter(result -> ScanSql.signature(result.descriptor()).equals(signature))
                 .map(result -> result.rows().apply(unserved.reader()))
                 .orElseGet(() -> table(signature, number));
-        scanned.put(signature, table.descriptor());
-        return table;
     }
 
     private Scannable table(String signature, int number) {
@@ -232,22 +202,15 @@ final class DuckQuery implements Rows {
         accesses.add(access);
         List<TableColumn> its = table.descriptor().columns();
         if (printed == null
-                && (context.tables().keySet().stream()
-                                        .filter(name::equalsIgnoreCase)
-                                        .count()
-                                > 1
-                        || its.stream()
-                                        .map(column -> column.name().toLowerCase(Locale.ROOT))
-                                        .distinct()
-                                        .count()
-                                < its.size())) {
-            throw new SqlFailure(
-                    SqlState.NOT_SUPPORTED,
-                    "the name of table \"" + name + "\", or of one of its columns, differs from another in case only",
-                    "Rename one in the pipeline.");
+                && its.stream()
+                                .map(column -> column.name().toLowerCase(Locale.ROOT))
+                                .distinct()
+                                .count()
+                        < its.size()) {
+            throw new SqlFailure(SqlState.NOT_SUPPORTED, "two columns of table \"" + name + "\" differ in case only");
         }
         try {
-            return access.scannable(planned.selection(name, number), this::betweenChunks);
+            return access.scannable(planned.selection(number), this::betweenChunks);
         } catch (UnreadableRowsException e) {
             throw SqlTable.unreadable(e);
         }
@@ -257,10 +220,8 @@ final class DuckQuery implements Rows {
         return prepare(prepared -> isExplained ? PLAN : DuckValues.columns(prepared.getMetaData()));
     }
 
-    /** @param checksTypes see {@link StrictTypes} */
-    void start(boolean checksTypes) {
-        isStrict = checksTypes;
-        isStarted = true;
+    /** Starts a text. */
+    void start() {
         columns = prepare(prepared -> {
             List<ResultColumn> found = isExplained ? PLAN : DuckValues.columns(prepared.getMetaData());
             String select = DuckValues.withoutZones(prepared.getMetaData());

@@ -37,20 +37,6 @@ final class DuckText {
         return tokens.stream().map(Token::sql).collect(Collectors.joining(" "));
     }
 
-    /** With spaces in place of a schema's name and its dot, so that everything else keeps its position. */
-    String sqlWithoutSchema(String schema) {
-        List<String> parts = tokens.stream().map(Token::sql).collect(Collectors.toCollection(ArrayList::new));
-        for (int i = 0; i + 1 < tokens.size(); i++) {
-            if (tokens.get(i).isName()
-                    && tokens.get(i).text().equals(schema)
-                    && tokens.get(i + 1).is(".")) {
-                parts.set(i, " ".repeat(parts.get(i).length()));
-                parts.set(i + 1, " ");
-            }
-        }
-        return String.join(" ", parts);
-    }
-
     DuckText between(String before, String after) {
         List<Token> all = new ArrayList<>(tokens);
         all.add(0, tokens.get(0).as(before));

@@ -39,13 +39,7 @@ final class JavaFunctions {
                             (String type, @Nullable String text) -> text == null ? null : TextForms.of(type, text))
                     .register(connection);
         }
-        try (DuckDBScalarFunctionBuilder builder = DuckDBFunctions.scalarFunction()) {
-            builder.withName("millrace_note")
-                    .withParameter(String.class)
-                    .withReturnType(String.class)
-                    .withFunction((String report) -> StrictTypes.note(report))
-                    .register(connection);
-        }
+
         for (DuckDBColumnType type : List.of(
                 DuckDBColumnType.BOOLEAN,
                 DuckDBColumnType.TINYINT,

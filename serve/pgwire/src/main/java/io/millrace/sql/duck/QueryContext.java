@@ -6,6 +6,7 @@ import io.millrace.sql.exec.ReadEnvironment;
 import io.millrace.sql.exec.ReadPlan;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.GeneratedKey;
+import io.millrace.sql.table.GivenRows;
 import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.SessionCaller;
@@ -47,23 +48,6 @@ public record QueryContext(
         ProjectRelations.@Nullable TransactionRows transactionRows,
         ProjectRelations relations) {
 
-    /** The same with other rows for one table. */
-    public QueryContext replacing(TableDescriptor replaced, Overlay other) {
-        return new QueryContext(
-                tables,
-                (table, wanted) -> table.descriptor().equals(replaced) ? other : overlays.over(table, wanted),
-                rights,
-                isWritable,
-                settings,
-                zone,
-                processId,
-                cancellation,
-                warn,
-                transactionStart,
-                transactionRows,
-                relations);
-    }
-
     /** With the rights that the plain views of a plan give. Fails unless the session may read those. */
     public QueryContext forViewsOf(ReadPlan plan) {
         return plan.views().inputs().isEmpty()
@@ -88,19 +72,16 @@ public record QueryContext(
      *
      * @param named names the tables that it reads
      */
-    public ReadEnvironment environment(List<@Nullable Object> parameters, List<Token> named, SessionCaller session) {
+    public ReadEnvironment environment(
+            List<@Nullable Object> parameters, List<Token> named, SessionCaller session, GivenRows given) {
         return new ReadEnvironment(
                 parameters,
                 (function, arguments) -> SessionValues.isKnown(function)
                         ? new SessionValues(this, named).value(function, arguments)
                         : session.call(function, arguments),
                 this::access,
-                cancellation::check);
-    }
-
-    /** Whether its served tables have the columns that it was planned for. */
-    public boolean hasTablesOf(ReadPlan plan) {
-        return plan.servedTables().allMatch(this::has);
+                cancellation::check,
+                given);
     }
 
     private boolean has(TableDescriptor planned) {

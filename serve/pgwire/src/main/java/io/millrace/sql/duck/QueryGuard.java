@@ -2,20 +2,23 @@ package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
-import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Token;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 
 /**
- * Lets a query read served tables and the catalog, and nothing else. DuckDB itself is closed to files, network and extensions, and its
+ * Lets a client's text read the catalog, and nothing else. DuckDB has no name for a table of the project, and is closed to files, network and extensions, and its
  * settings are locked; this also keeps readers from looking at its insides and from changing what they share. It judges the tree of
  * DuckDB's own parser, so no spelling gets around it.
  */
@@ -32,25 +35,24 @@ final class QueryGuard {
             "pg_options_to_table",
             "pg_partition_ancestors");
     private static final Pattern INTERNAL_FUNCTION = Pattern.compile(
-            "millrace_(kernel|format|text|sum_type|noted?)|current_setting|getvariable|write_log|setseed|(next|set|curr)val|json_(de)?serialize_.*|get_block_size|duckdb_.*");
+            "millrace_(kernel|format|text|sum_type)|current_setting|getvariable|write_log|setseed|(next|set|curr)val|json_(de)?serialize_.*|get_block_size|duckdb_.*");
     private static final Pattern INTERNAL_TABLE = Pattern.compile("(duckdb|pragma|sqlite|pg)_.*");
-    private static final Set<String> SCHEMAS = Set.of("", "public", Catalog.INFORMATION);
+    private static final Pattern CATALOG_TYPE = Pattern.compile("oid|reg(class|type|namespace)");
 
     /** Where DuckDB's own functions are, which {@code limits.sql} hides. */
     private static final Set<String> BUILT_IN = Set.of("main", "system");
 
     private final DuckText query;
-    private final Set<String> tables;
+    private final BiFunction<String, Integer, SqlFailure> otherTable;
+    private final JsonNode tree;
+    private final Set<String> commonTables = new HashSet<>();
 
-    /** @param tables the names of the served ones */
-    QueryGuard(DuckText query, Set<String> tables) {
+    /** @param otherTable makes the failure for the name of a table that is not of the catalog, and its offset */
+    QueryGuard(DuckText query, BiFunction<String, Integer, SqlFailure> otherTable, Connection connection)
+            throws SQLException {
         this.query = query;
-        this.tables = tables;
-    }
-
-    /** Returns the root node of the query's parse tree. */
-    JsonNode check(Connection connection) throws SQLException {
-        JsonNode tree = parse(connection);
+        this.otherTable = otherTable;
+        this.tree = parse(connection);
         if (tree.path("error_type").asText().equals("not implemented")
                 && tree.path("error_message").asText().contains("SELECT")) {
             throw SqlFailure.readOnly("anything but a plain query");
@@ -61,8 +63,55 @@ final class QueryGuard {
                     null,
                     query.offsetOf(tree.path("position").asLong(-1)));
         }
+        addCommonTables(tree);
+    }
+
+    /** False if the query does not even name anything of the catalog, which spares loading DuckDB. */
+    static boolean mayReadCatalog(List<Token> query) {
+        return query.stream()
+                .filter(Token::isName)
+                .map(token -> token.text().toLowerCase(Locale.ROOT))
+                .anyMatch(name -> name.equals("information_schema")
+                        || CatalogRelations.has(name, false)
+                        || Scripts.isCatalogFunction(name)
+                        || CATALOG_TYPE.matcher(name).matches());
+    }
+
+    /** Fails if it reads the catalog and anything else. */
+    boolean readsCatalog() {
+        boolean found = hasCatalog(tree);
+        if (found) {
+            visit(tree);
+        }
+        return found;
+    }
+
+    /** Returns the root node of the query's parse tree. */
+    JsonNode check() {
         visit(tree);
         return tree.at("/statements/0/node");
+    }
+
+    private void addCommonTables(JsonNode node) {
+        node.path("cte_map").path("map").forEach(table -> commonTables.add(name(table, "key")));
+        node.forEach(this::addCommonTables);
+    }
+
+    private boolean hasCatalog(JsonNode node) {
+        return (isOfCatalog(node) && !isCommonTable(node))
+                || Scripts.isCatalogFunction(name(node, "function_name"))
+                || name(node, "type_name").equals("uinteger") // an oid
+                || node.valueStream().anyMatch(this::hasCatalog);
+    }
+
+    private static boolean isOfCatalog(JsonNode table) {
+        String schema = name(table, "schema_name");
+        return (schema.isEmpty() || schema.equals(Catalog.INFORMATION))
+                && CatalogRelations.has(name(table, "table_name"), !schema.isEmpty());
+    }
+
+    private boolean isCommonTable(JsonNode table) {
+        return name(table, "schema_name").isEmpty() && commonTables.contains(name(table, "table_name"));
     }
 
     private JsonNode parse(Connection connection) throws SQLException {
@@ -102,11 +151,14 @@ final class QueryGuard {
     private void checkTable(JsonNode node) {
         String name = name(node, "table_name");
         String schema = name(node, "schema_name");
-        boolean isOurs = CatalogRelations.has(name) || tables.stream().anyMatch(name::equalsIgnoreCase);
-        if (!SCHEMAS.contains(schema)
-                || node.has("catalog_name")
-                || (INTERNAL_TABLE.matcher(name).matches() && !isOurs)) {
-            throw SqlTables.unknown(schema.isEmpty() ? name : schema + "." + name, tables, offset(node));
+        boolean isAllowed = isOfCatalog(node)
+                || (isCommonTable(node) && !INTERNAL_TABLE.matcher(name).matches());
+        if (!isAllowed || node.has("catalog_name")) {
+            throw otherTable.apply(
+                    Set.of("", "public").contains(schema)
+                            ? name
+                            : schema.replace(Catalog.INFORMATION, "information_schema") + "." + name,
+                    offset(node));
         }
     }
 
@@ -120,6 +172,9 @@ final class QueryGuard {
 
     static SqlFailure refused(String what, int offset) {
         return new SqlFailure(
-                SqlState.NOT_ALLOWED, what + " is not available here", "Queries read served tables only.", offset);
+                SqlState.NOT_ALLOWED,
+                what + " is not available here",
+                "Queries read the project's relations, or the catalog.",
+                offset);
     }
 }

@@ -15,7 +15,7 @@ final class ScanSql {
 
     private ScanSql() {}
 
-    /** What a view knows its table by. It changes with the columns. */
+    /** What a scan knows its table by. It changes with the columns. */
     static String signature(TableDescriptor table) {
         return table.name() + GeneratedKey.withColumns(table);
     }
@@ -25,9 +25,13 @@ final class ScanSql {
         return FUNCTION + "(" + Token.string(signature(table)) + ", " + number + ")";
     }
 
-    /** The query of a table's view, which has the first of its stored columns. */
-    static String select(TableDescriptor table, List<TableColumn> columns) {
-        StringJoiner items = new StringJoiner(", ", "SELECT ", " FROM " + call(table, -1) + " AS stored");
+    /** A table as an item of WITH. */
+    static String commonTable(TableDescriptor table) {
+        List<TableColumn> columns = table.columns();
+        StringJoiner items = new StringJoiner(
+                ", ",
+                Token.name(table.name()) + " AS NOT MATERIALIZED (SELECT ",
+                " FROM " + call(table, -1) + " AS stored)");
         for (int i = 0; i < columns.size(); i++) {
             SqlType type = SqlType.ofFlink(columns.get(i).type());
             String stored = "stored.c" + i;

@@ -49,11 +49,10 @@ final class SessionValues {
 
     private final QueryContext context;
     private final List<TableMoment> named;
-    private final boolean averages;
 
     SessionValues(QueryContext context, List<Token> query) {
         this.context = context;
-        this.averages = query.stream().anyMatch(token -> token.is("avg"));
+
         this.named = context.tables().values().stream()
                 .filter(table -> SqlTables.isNamed(table.descriptor().name(), query))
                 .toList();
@@ -105,20 +104,10 @@ final class SessionValues {
         return role.equals("none") ? context.settings().getOrDefault("session_authorization", "") : role;
     }
 
-    /** Whether the query computes an average anywhere. */
-    boolean averages() {
-        return averages;
-    }
-
-    /** The tables that the query names. */
-    List<TableMoment> tables() {
-        return named;
-    }
-
     /** What stands for a word; null if it is an ordinary one. */
     @Nullable
     String ofWord(Token word) {
-        // Tables of events often have a column "user", and that is what people mean then.
+
         if (word.isOneOf(USERS) || (word.is("user") && named.isEmpty())) {
             return text(
                     word.is("session_user") ? context.settings().get("session_authorization") : currentUser(context));

@@ -28,8 +28,8 @@ import org.duckdb.DuckDBTableFunctionInitInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table function behind the view of each served table. It hands DuckDB the columns that a query needs, a chunk at a time and in
- * their own types, except what the driver has no typed vector for: the view converts times of day, bytes and nested values. DuckDB binds a query on the thread that prepares it, which is how a scan learns what moment to read.
+ * The table function that scans a table. It hands DuckDB the columns that a query needs, a chunk at a time and in
+ * their own types, except what the driver has no typed vector for: the query converts times of day, bytes and nested values. DuckDB binds a query on the thread that prepares it, which is how a scan learns what moment to read.
  */
 final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.Position, Object> {
     private static final ThreadLocal<Reading> READING = new ThreadLocal<>();

@@ -11,9 +11,7 @@ import io.millrace.sql.text.SqlState;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +24,6 @@ final class UnservedRelations {
     private final DuckDatabase database;
     private final ProjectRelations project;
     private final QueryContext context;
-    private final Map<String, SqlFailure> failures = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
     UnservedRelations(DuckDatabase database, QueryContext context) {
         this.project = context.relations();
@@ -38,20 +35,18 @@ final class UnservedRelations {
         return project.list().stream().filter(each -> !each.kind().isServed()).toList();
     }
 
-    /** Has DuckDB know those that a parse tree names, and all if it reads columns from the catalog. */
+    /** Has DuckDB see the catalog of the statement, with the columns of all relations if a parse tree reads columns. */
     void provide(JsonNode tree, DuckConnection connection) throws SQLException {
-        List<Relation> all = all();
+
         Set<String> named = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         addTables(tree, named);
         boolean listsColumns = LISTS_OF_COLUMNS.stream().anyMatch(named::contains);
-        for (Relation relation : all) {
-            if (listsColumns || named.contains(relation.name())) {
-                context.cancellation().check();
-                try {
-                    project.describe(relation.name(), named.contains(relation.name()));
-                } catch (SqlFailure e) {
-                    failures.put(relation.name(), e); // the name may as well be that of a common table
-                }
+        for (Relation relation : listsColumns ? all() : List.<Relation>of()) {
+            context.cancellation().check();
+            try {
+                project.describe(relation.name(), false);
+            } catch (SqlFailure e) {
+                // It is reported as one without columns.
             }
         }
         Set<String> described = database.pinCatalog(project, connection);
@@ -106,19 +101,16 @@ final class UnservedRelations {
                 context.rights().now(), context.cancellation(), context.warn(), context.transactionRows());
     }
 
-    /** Why DuckDB does not know a table. The planner's message quotes the project's SQL, which only operators see. */
+    /** Why a query of the catalog cannot read a table. */
     SqlFailure unknown(String name, int offset) {
-        SqlFailure failure = failures.get(name);
-        if (failure == null) {
-            List<String> names = new ArrayList<>(context.tables().keySet());
-            all().forEach(relation -> names.add(relation.name()));
-            return SqlTables.unknown(name, names, offset);
-        }
-        boolean isOperator = context.rights().now().isOperator();
-        return new SqlFailure(
-                failure.state(),
-                "\"" + name + "\" cannot be read" + (isOperator ? ": " + failure.getMessage() : ""),
-                isOperator ? failure.hint() : "An operator sees why.",
-                offset);
+        List<String> names = new ArrayList<>(context.tables().keySet());
+        all().forEach(relation -> names.add(relation.name()));
+        return names.stream().noneMatch(name::equalsIgnoreCase)
+                ? SqlTables.unknown(name, names, offset)
+                : new SqlFailure(
+                        SqlState.NOT_SUPPORTED,
+                        "a query of the catalog cannot also read \"" + name + "\"",
+                        "Ask the catalog in a query of its own, and pass its results as parameters.",
+                        offset);
     }
 }

@@ -9,11 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
 /**
- * Estimates from its parse tree how much memory the values of a query take. DuckDB limits its hash tables, sorts and aggregates, but not
+ * Estimates from its parse tree how much memory the values of a query of the catalog take. DuckDB limits its hash tables, sorts and aggregates, but not
  * what expressions return, and it computes them for 2,048 rows at a time without a chance to interrupt.
  *
  * <p>The size of a {@linkplain #GENERATORS generator}'s result is known only when it runs, where {@code limits.sql} checks it against a
@@ -60,7 +59,6 @@ final class ValueSizes {
     /** A macro repeats its arguments, so its expansion grows exponentially with nesting. */
     private static final int MAX_NESTED_MACROS = 5;
 
-    private final ToLongFunction<String> tableRows;
     private final double generatedBytes;
     private final Map<String, Relation> commonTables = new HashMap<>();
     private double totalBytes;
@@ -103,8 +101,8 @@ final class ValueSizes {
         }
     }
 
-    private ValueSizes(JsonNode query, ToLongFunction<String> tableRows, double generatedBytes) {
-        this.tableRows = tableRows;
+    private ValueSizes(JsonNode query, double generatedBytes) {
+
         this.generatedBytes = generatedBytes;
         Relation result = query(query, Relation.of(1));
         totalBytes += RESULT_COPIES * result.widest() * result.rows();
@@ -112,11 +110,10 @@ final class ValueSizes {
 
     /**
      * @param query the root node of the tree from {@code json_serialize_sql}
-     * @param tableRows the size of a table, by its name in lower case
      * @throws SqlFailure if the query is too large whatever its generators return
      */
-    static Limits limits(JsonNode query, ToLongFunction<String> tableRows, long memoryBytes) {
-        ValueSizes least = new ValueSizes(query, tableRows, COLUMN_BYTES);
+    static Limits limits(JsonNode query, long memoryBytes) {
+        ValueSizes least = new ValueSizes(query, COLUMN_BYTES);
         if (!(least.totalBytes <= memoryBytes)) {
             throw tooLarge(String.format(
                     Locale.ROOT,
@@ -125,7 +122,7 @@ final class ValueSizes {
                     memoryBytes >> 20));
         }
         long limit = least.hasGenerators ? maxValueBytes(memoryBytes) : 0;
-        while (limit > COLUMN_BYTES && !(new ValueSizes(query, tableRows, (double) limit).totalBytes <= memoryBytes)) {
+        while (limit > COLUMN_BYTES && !(new ValueSizes(query, (double) limit).totalBytes <= memoryBytes)) {
             limit /= 2;
         }
         return new Limits(limit, least.collects);
@@ -140,7 +137,7 @@ final class ValueSizes {
         return new SqlFailure(
                 SqlState.OUT_OF_MEMORY,
                 "the query needs too much memory: " + reason,
-                "Build smaller strings and lists, use range and generate_series in FROM, or give Millrace a larger heap (-Xmx).");
+                "Build smaller strings and lists, use generate_series in FROM, or give Millrace a larger heap (-Xmx).");
     }
 
     private Relation query(JsonNode node, Relation outer) {
@@ -207,7 +204,7 @@ final class ValueSizes {
             case "SUBQUERY" -> query(node.path("subquery").path("node"), outer);
             case "BASE_TABLE" -> {
                 String name = lower(node.path("table_name"));
-                yield commonTables.getOrDefault(name, Relation.of((double) tableRows.applyAsLong(name)));
+                yield commonTables.getOrDefault(name, Relation.of(CHUNK_ROWS));
             }
             case "JOIN" -> {
                 Relation left = from(node.path("left"), outer);

@@ -1,16 +1,17 @@
 package io.millrace.sql.edit;
 
+import io.millrace.planner.postgres.syntax.Clause;
+import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.syntax.Token;
+import io.millrace.planner.postgres.syntax.Write;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.table.GeneratedKey;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,40 +21,42 @@ import java.util.stream.Stream;
  * @param hasKey whether the primary key is one of them
  */
 record Arbiters(boolean hasKey, List<TableRules.Unique> uniques) {
-    static Arbiters of(WriteSyntax syntax, TableRules rules) {
+    static Arbiters of(Write.OnConflict clause, TableRules rules, QuerySyntax syntax) {
         TableDescriptor table = rules.descriptor();
         List<TableRules.Unique> all = rules.constraints().uniques();
         String keyName = rules.constraints().keyName();
         boolean isKeyed = !GeneratedKey.isIn(table);
-        Token named = syntax.constraint;
-        if (named == null && syntax.conflictKeys.isEmpty() && syntax.onConflict != WriteSyntax.OnConflict.UPDATE) {
+        Expr.Name named = clause.constraint();
+        if (named == null && clause.keys().isEmpty() && !clause.updates()) {
             return new Arbiters(isKeyed, all);
         }
         Arbiters found;
-        if (syntax.conflictKeys.isEmpty()) {
-            String name = named == null ? keyName : named.text();
+        if (clause.keys().isEmpty()) {
+            String name = named == null ? keyName : named.parts().getFirst();
             found = new Arbiters(
                     isKeyed && name.equalsIgnoreCase(keyName),
                     all.stream()
                             .filter(each -> each.name().equalsIgnoreCase(name))
                             .toList());
         } else {
-            var unused = WritePlan.resolve(
-                    syntax.conflictKeys.stream()
-                            .filter(key -> key.size() == 1)
-                            .map(key -> key.get(0))
+            var unused = WritePlan.positions(
+                    clause.keys().stream()
+                            .map(Clause::expression)
+                            .filter(Expr.Name.class::isInstance)
+                            .map(Expr.Name.class::cast)
                             .toList(),
-                    table);
-            Set<String> wanted = spellings(syntax.conflictKeys.stream());
+                    table,
+                    syntax);
+            Set<String> wanted = spellings(clause.keys().stream());
             found = new Arbiters(
                     isKeyed
                             && wanted.equals(table.primaryKey().stream()
                                     .map(name -> name.toLowerCase(Locale.ROOT))
                                     .collect(Collectors.toSet())),
                     all.stream()
-                            .filter(each -> (!each.isPartial() || syntax.hasConflictCondition)
-                                    && wanted.equals(spellings(each.keys().stream()
-                                            .map(key -> Statements.of(key).get(0)))))
+                            .filter(each -> (!each.isPartial() || clause.isPartial())
+                                    && wanted.equals(
+                                            spellings(each.keys().stream().map(key -> Clause.of(key)))))
                             .toList());
         }
         if (found.hasKey || !found.uniques.isEmpty()) {
@@ -71,30 +74,28 @@ record Arbiters(boolean hasKey, List<TableRules.Unique> uniques) {
         throw named != null
                 ? new SqlFailure(
                         SqlState.UNKNOWN_SETTING,
-                        "constraint \"" + named.text() + "\" for table \"" + table.name() + "\" does not exist",
+                        "constraint \"" + named.parts().getFirst() + "\" for table \"" + table.name()
+                                + "\" does not exist",
                         hint,
-                        named.offset())
+                        syntax.offsetOf(named.at()))
                 : new SqlFailure(
                         SqlState.BAD_COLUMN_REFERENCE,
                         "there is no unique constraint matching the ON CONFLICT specification",
                         hint,
-                        syntax.conflictKeys.isEmpty()
+                        clause.keys().isEmpty()
                                 ? -1
-                                : syntax.conflictKeys.get(0).get(0).offset());
+                                : syntax.offsetOf(clause.keys().getFirst().at()));
     }
 
     /** Without the parentheses and casts to text that pg_dump adds. */
-    private static Set<String> spellings(Stream<List<Token>> keys) {
-        return keys.map(key -> {
-                    StringJoiner text = new StringJoiner(" ");
-                    for (Tokens in = new Tokens(key); !in.isAtEnd(); ) {
-                        if (!in.takeAny("(", ")") && !in.take("::", "text")) {
-                            Token token = in.next();
-                            text.add(token.isName() ? token.text().toLowerCase(Locale.ROOT) : token.sql());
-                        }
-                    }
-                    return text.toString();
-                })
+    private static Set<String> spellings(Stream<Clause> keys) {
+        return keys.map(key -> key.tokens().stream()
+                        .filter(token -> !token.is("(") && !token.is(")"))
+                        .map(token -> token.kind() == Token.Kind.STRING
+                                ? token.text()
+                                : token.value().toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining(" "))
+                        .replace(" :: text", ""))
                 .collect(Collectors.toSet());
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.sql.edit;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.planner.postgres.syntax.Write;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -15,7 +16,7 @@ public final class ChangeBuilder {
     private static final int CONFLICTS_AT_ONCE = 200;
 
     private final WritePlan plan;
-    private final WriteSyntax syntax;
+
     private final TableView table;
     private final TableRules rules;
     private final RowExpression.Environment environment;
@@ -24,7 +25,7 @@ public final class ChangeBuilder {
 
     public ChangeBuilder(WritePlan plan, TableView table, RowExpression.Environment environment) {
         this.plan = plan;
-        this.syntax = plan.syntax();
+
         this.table = table;
         this.rules = table.rules();
         this.environment = environment;
@@ -33,16 +34,13 @@ public final class ChangeBuilder {
 
     public WriteSet build(WriteRows source) {
         try (Rows rows = source.rows()) {
-            if (syntax.verb == WriteSyntax.Verb.INSERT) {
+            if (plan.verb() == Write.Verb.INSERT) {
                 insert(rows);
             } else {
                 change(rows);
             }
         }
-        // Once even without conflicts, so that a mistake in DO UPDATE does not wait for the first.
-        for (int from = 0;
-                syntax.onConflict == WriteSyntax.OnConflict.UPDATE && (from == 0 || from < conflicts.size());
-                from += CONFLICTS_AT_ONCE) {
+        for (int from = 0; from < conflicts.size(); from += CONFLICTS_AT_ONCE) {
             try (Rows rows =
                     source.updates(conflicts.subList(from, Math.min(conflicts.size(), from + CONFLICTS_AT_ONCE)))) {
                 change(rows);
@@ -58,14 +56,14 @@ public final class ChangeBuilder {
             WriteSet.Key key = rules.encoding().key(found, 0);
             if (!changes.delete(key, table)) {
                 // A join may find a row several times; the first match counts.
-                if (syntax.verb == WriteSyntax.Verb.INSERT) {
+                if (plan.verb() == Write.Verb.INSERT) {
                     throw affectedTwice(key);
                 }
-            } else if (syntax.verb != WriteSyntax.Verb.DELETE) {
+            } else if (plan.verb() != Write.Verb.DELETE) {
                 @Nullable Object[] row = requireNonNull(table.row(key));
                 for (int i = 0; i < width; i++) {
-                    if (!plan.assigned(i).isEmpty()) {
-                        row[i] = WritePlan.isDefault(plan.assigned(i)) ? TableRules.DEFAULT : found[keyWidth + i];
+                    if (plan.assigns(i)) {
+                        row[i] = found[keyWidth + i];
                     }
                 }
                 rules.complete(row, environment);
@@ -75,14 +73,12 @@ public final class ChangeBuilder {
     }
 
     private void insert(Rows rows) {
-        int index = 0;
-        for (@Nullable Object[] given = rows.next(); given != null; given = rows.next(), index++) {
+        Arbiters arbiters = plan.arbiters();
+        for (@Nullable Object[] given = rows.next(); given != null; given = rows.next()) {
             @Nullable Object[] row = rules.defaults();
-            for (int i = 0; i < given.length; i++) {
-                row[i] = plan.isGiven(index, i) ? given[i] : row[i];
-            }
+            System.arraycopy(given, 0, row, 0, given.length);
             rules.complete(row, environment);
-            if (syntax.onConflict == WriteSyntax.OnConflict.FAIL || !conflicts(row)) {
+            if (arbiters == null || !conflicts(row, arbiters)) {
                 changes.insert(row, environment);
             } else {
                 rules.check(row, environment, true);
@@ -90,9 +86,8 @@ public final class ChangeBuilder {
         }
     }
 
-    private boolean conflicts(@Nullable Object[] row) {
-        Arbiters arbiters = plan.arbiters();
-        boolean updates = syntax.onConflict == WriteSyntax.OnConflict.UPDATE;
+    private boolean conflicts(@Nullable Object[] row, Arbiters arbiters) {
+        boolean updates = plan.updates() != null;
         WriteSet.Key key = rules.encoding().keyOf(row);
         List<UniqueValue> values = rules.uniqueValues(row);
         values.removeIf(value -> !arbiters.uniques().contains(value.constraint()));

@@ -58,11 +58,6 @@ public interface ProjectEdits {
     /** Whether clients that have not logged in may call {@link DdlTransaction#define}. */
     boolean allowsAnonymousDdl();
 
-    /** Whether a query that the binder refuses fails, unless it reads the catalog or its session allows DuckDB's dialect. */
-    default boolean hasStrictDialect() {
-        return false;
-    }
-
     /** Whether an operator may create Python functions. */
     default boolean allowsPython() {
         return false;

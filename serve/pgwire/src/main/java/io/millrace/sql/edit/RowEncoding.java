@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.data.InfiniteTime;
+import io.millrace.planner.postgres.value.Type;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.serve.store.RowKey;
 import io.millrace.serve.table.TableColumn;
@@ -27,8 +28,11 @@ import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.jspecify.annotations.Nullable;
 
 /** Checks values against a table's column types, and encodes them as the JSON of its topic. Equal keys get equal bytes. */
@@ -41,6 +45,8 @@ public final class RowEncoding {
     private final TableDescriptor table;
     private final List<TableColumn> columns;
     private final List<SqlType> types;
+    private final List<SqlType> clientTypes;
+    private final Map<Integer, Type> boundTypes = new ConcurrentHashMap<>();
     private final List<Integer> keyColumns;
     /** The length or precision of each column, or of its elements. */
     private final int[] sizes;
@@ -50,6 +56,9 @@ public final class RowEncoding {
         this.columns = GeneratedKey.withColumns(table);
         this.types =
                 columns.stream().map(column -> SqlType.ofFlink(column.type())).toList();
+        this.clientTypes = columns.stream()
+                .map(column -> SqlType.forClients(column.type()).withoutDigits())
+                .toList();
         List<String> names = columns.stream().map(TableColumn::name).toList();
         this.keyColumns = table.primaryKey().stream().map(names::indexOf).toList();
         this.sizes = columns.stream()
@@ -67,8 +76,16 @@ public final class RowEncoding {
         return types.get(column);
     }
 
-    String declaredType(int column) {
-        return columns.get(column).type();
+    /** That of a parameter for the column. */
+    SqlType clientType(int column) {
+        return clientTypes.get(column);
+    }
+
+    Type boundType(int column) {
+        return boundTypes.computeIfAbsent(
+                column,
+                first -> Type.of(
+                        LogicalTypeParser.parse(columns.get(column).type(), RowEncoding.class.getClassLoader())));
     }
 
     List<Integer> keyColumns() {
@@ -185,6 +202,8 @@ public final class RowEncoding {
     private static @Nullable Object decode(JsonNode value, SqlType type) {
         if (value.isNull() || value.isMissingNode()) {
             return null;
+        } else if (type.base() == BaseType.JSON) {
+            return value.toString();
         } else if (type.isArray()) {
             List<@Nullable Object> elements = new ArrayList<>();
             value.forEach(element -> elements.add(decode(element, type.element())));

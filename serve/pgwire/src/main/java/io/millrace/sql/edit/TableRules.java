@@ -28,7 +28,7 @@ public final class TableRules {
     private final RowEncoding encoding;
     private final List<Column> columns;
     private final Constraints constraints;
-    private final RowExpression.Compiler compiler;
+
     private final UniqueIndex index = new UniqueIndex(this);
 
     public enum Identity {
@@ -39,7 +39,7 @@ public final class TableRules {
 
     /** How two values of a type are found equal. */
     public enum Equality {
-        /** As DuckDB does it. */
+        /** By their values. */
         PLAIN,
         /** By the stored text, which other spellings are converted to. */
         CANONICAL,
@@ -82,16 +82,11 @@ public final class TableRules {
     public record Constraints(String keyName, List<Check> checks, List<Unique> uniques, List<ForeignKey> foreignKeys) {}
 
     /** @param columns one for each visible column */
-    public TableRules(
-            TableDescriptor descriptor,
-            List<Column> columns,
-            Constraints constraints,
-            RowExpression.Compiler compiler) {
+    public TableRules(TableDescriptor descriptor, List<Column> columns, Constraints constraints) {
         this.descriptor = descriptor;
         this.encoding = new RowEncoding(descriptor);
         this.columns = List.copyOf(columns);
         this.constraints = constraints;
-        this.compiler = compiler;
     }
 
     public TableDescriptor descriptor() {
@@ -108,10 +103,6 @@ public final class TableRules {
 
     public Constraints constraints() {
         return constraints;
-    }
-
-    RowExpression.Compiler compiler() {
-        return compiler;
     }
 
     UniqueIndex index() {
@@ -180,7 +171,7 @@ public final class TableRules {
 
     /** The same rules as a new version, for a table whose rows were changed outside of a transaction. */
     public TableRules renewed() {
-        return new TableRules(descriptor, columns, constraints, compiler);
+        return new TableRules(descriptor, columns, constraints);
     }
 
     /** The same rules, except that the values of some columns stay as they are. */
@@ -192,7 +183,7 @@ public final class TableRules {
                             ? new Column(column.defaultValue, column.identity, value -> value, column.equality)
                             : column);
         }
-        return new TableRules(descriptor, others, constraints, compiler);
+        return new TableRules(descriptor, others, constraints);
     }
 
     /** Whether it asks nothing of a row beyond the types of its descriptor. */
@@ -202,9 +193,5 @@ public final class TableRules {
                 && columns.stream()
                         .allMatch(column -> column.equality == Equality.PLAIN
                                 && column.defaultValue.equals(Column.PLAIN.defaultValue));
-    }
-
-    boolean hasOwnTypes() {
-        return columns.stream().anyMatch(column -> column.equality != Equality.PLAIN);
     }
 }

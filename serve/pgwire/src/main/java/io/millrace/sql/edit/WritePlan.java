@@ -1,370 +1,423 @@
 package io.millrace.sql.edit;
 
+import static io.millrace.optimizer.logical.Lists.concat;
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.range;
+
+import io.millrace.planner.postgres.WriteQuery;
+import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.Source;
+import io.millrace.planner.postgres.syntax.Span;
+import io.millrace.planner.postgres.syntax.Write;
+import io.millrace.planner.postgres.value.Type;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.duck.Arguments;
+import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.table.GeneratedKey;
+import io.millrace.sql.table.GivenRows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
+import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.SqlType;
+import io.millrace.sql.type.TextValues;
+import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.function.ToIntFunction;
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A write with its columns resolved, and the queries with which DuckDB computes its {@link WriteRows}. */
+/**
+ * A write with its columns resolved. A plain literal or parameter is read as a value of its column. All other values are those of the {@link WriteQuery
+ * queries} that the binder plans.
+ */
 public final class WritePlan {
-    static final String PROPOSED = "excluded";
-    private static final String SOURCE = "$source";
+    private static final String PROPOSED = "excluded";
 
-    private final WriteSyntax syntax;
-    private final TableDescriptor table;
-    private final List<TableColumn> columns;
-    private final List<@Nullable SqlType> parameters;
-
-    /** For each column, what SET assigns to it; empty if nothing. */
-    private final List<List<Token>> assigned;
-    /** The positions of the columns that an INSERT gives values for. */
-    private final List<Integer> targets;
-
+    private final QuerySyntax syntax;
+    private final Write write;
     private final TableRules rules;
-    private final Arbiters arbiters;
+    private final TableDescriptor table;
+    private final List<@Nullable SqlType> parameters;
+    private final ZoneId zone;
+    private final String alias;
+    private final @Nullable Arbiters arbiters;
+    private final BitSet assigned = new BitSet();
+    private final Values rows;
+    private final @Nullable Values updates;
+
+    /** Gives the value for one place of a row of {@link WriteRows}. */
+    public interface Cell {
+        /** @param computed a row of the query */
+        @Nullable
+        Object of(@Nullable Object[] computed, List<@Nullable Object> arguments);
+    }
 
     /**
-     * @param parameters their types, as far as they are known
-     * @param width tells how many columns a query has
+     * @param query null if there is nothing to compute
+     * @param cells the {@link WriteRows} that each row of the query stands for
      */
+    public record Values(@Nullable QuerySyntax query, List<List<Cell>> cells) {}
+
+    /** @param parameters their types; one that is open gets that of the column to which it is given */
     public WritePlan(
-            WriteSyntax syntax,
-            TableRules rules,
-            List<@Nullable SqlType> parameters,
-            ToIntFunction<List<Token>> width) {
-        this.parameters = parameters;
+            QuerySyntax syntax, Write write, TableRules rules, List<@Nullable SqlType> parameters, ZoneId zone) {
         this.syntax = syntax;
+        this.write = write;
         this.rules = rules;
         this.table = rules.descriptor();
-        this.columns = table.columns();
-        this.arbiters = Arbiters.of(syntax, rules);
-        this.assigned = new ArrayList<>(Collections.nCopies(columns.size(), List.of()));
-        List<TableColumn> set = resolve(
-                syntax.assignments.stream().map(WriteSyntax.Assignment::column).toList());
-        for (int i = 0; i < set.size(); i++) {
-            assigned.set(columns.indexOf(set.get(i)), syntax.assignments.get(i).value());
-        }
-        this.targets = syntax.verb == WriteSyntax.Verb.INSERT
-                ? targets(sourceWidth(width)).stream().map(columns::indexOf).toList()
-                : List.of();
-        for (int i = 0; i < columns.size(); i++) {
-            if (rules.column(i).identity() == TableRules.Identity.ALWAYS) {
-                requireDefault(i);
-            }
-        }
-    }
-
-    private int sourceWidth(ToIntFunction<List<Token>> width) {
-        if (syntax.valueRows.isEmpty()) {
-            return width.applyAsInt(new QueryBuilder()
-                    .add(syntax.with)
-                    .sql("select * from (")
-                    .add(syntax.source)
-                    .sql(") as")
-                    .name(SOURCE)
-                    .tokens());
-        }
-        int first = syntax.valueRows.get(0).size();
-        if (syntax.valueRows.stream().anyMatch(row -> row.size() != first)) {
-            throw new SqlFailure(SqlState.SYNTAX, "VALUES lists must all be the same length");
-        }
-        return first;
-    }
-
-    private void requireDefault(int column) {
-        boolean isInserted = !syntax.overridesSystem
-                && IntStream.range(0, Math.max(1, syntax.valueRows.size())).anyMatch(row -> isGiven(row, column));
-        if (isInserted || !(assigned(column).isEmpty() || isDefault(assigned(column)))) {
-            throw new SqlFailure(
-                    SqlState.GENERATED_ALWAYS,
-                    "column \"" + columns.get(column).name() + "\" is GENERATED ALWAYS, and can only be set to DEFAULT",
-                    isInserted ? "Use OVERRIDING SYSTEM VALUE to override." : null);
-        }
-    }
-
-    WriteSyntax syntax() {
-        return syntax;
-    }
-
-    /** See {@link WriteSyntax#readsOthers}. */
-    public boolean readsOthers() {
-        return syntax.readsOthers();
+        this.parameters = parameters;
+        this.zone = zone;
+        this.alias = Objects.requireNonNullElse(write.table().alias().name(), table.name());
+        Write.Insert insert = write.insert();
+        Write.OnConflict onConflict = insert == null ? null : insert.onConflict();
+        this.arbiters = onConflict == null ? null : Arbiters.of(onConflict, rules, syntax);
+        this.rows = insert == null ? changed() : inserted(insert);
+        this.updates = onConflict != null && onConflict.updates() ? changed() : null;
     }
 
     public TableRules rules() {
         return rules;
     }
 
+    public Write.Verb verb() {
+        return write.verb();
+    }
+
+    /** Null without {@code ON CONFLICT}. */
+    @Nullable
     Arbiters arbiters() {
         return arbiters;
     }
 
-    List<Token> assigned(int column) {
+    /** Whether SET names a column. */
+    boolean assigns(int column) {
         return assigned.get(column);
     }
 
-    /** The column of a value of an INSERT. */
-    int target(int value) {
-        return targets.get(value);
-    }
-
-    static boolean isDefault(List<Token> value) {
-        return value.size() == 1 && value.get(0).is("default");
-    }
-
-    /** Whether a row of an INSERT has a value of its own for a column. */
-    boolean isGiven(int row, int column) {
-        int at = targets.indexOf(column);
-        return at >= 0
-                && !(syntax.overridesUser && rules.column(column).identity() != TableRules.Identity.NONE)
-                && (syntax.valueRows.isEmpty()
-                        || !isDefault(syntax.valueRows.get(row).get(at)));
-    }
-
-    /** The inverse of {@link #target}; -1 if the column gets no value. */
-    int valueOf(int column) {
-        return targets.indexOf(column);
-    }
-
-    /** What the client has written for the rows or for {@code DO UPDATE} to compute, without the names of targets. */
-    public List<Token> expressions(boolean ofConflicts) {
-        QueryBuilder all = new QueryBuilder().add(syntax.with);
-        if (syntax.verb == WriteSyntax.Verb.INSERT && !ofConflicts) {
-            return all.add(syntax.source).tokens();
-        }
-        syntax.assignments.forEach(each -> all.select(item -> item.add(each.value())));
-        return all.sql("from")
-                .add(ofConflicts ? List.of() : syntax.source)
-                .sql("where")
-                .add(syntax.condition)
-                .tokens();
-    }
-
     /** See {@link WriteRows#rows}. */
-    public List<Token> query() {
-        return new QueryBuilder()
-                .add(syntax.with)
-                .add(syntax.verb == WriteSyntax.Verb.INSERT ? proposedRows() : changeQuery(syntax.source, List.of()))
-                .tokens();
+    public Values rows() {
+        return rows;
     }
 
-    /** A query with all parameters but those of RETURNING, from which their types can be inferred. */
-    public List<Token> describingQuery() {
-        return syntax.onConflict == WriteSyntax.OnConflict.UPDATE ? withProposed(proposedRows(), List.of()) : query();
+    /** See {@link WriteRows#updates}. Each given row is an existing one followed by the proposed one. Null without {@code DO UPDATE}. */
+    public @Nullable Values updates() {
+        return updates;
     }
 
-    /**
-     * See {@link WriteRows#updates}.
-     *
-     * @param parameter gives the token that stands for a value
-     */
-    public List<Token> conflictQuery(
-            List<WriteRows.Conflict> conflicts, BiFunction<@Nullable Object, SqlType, Token> parameter) {
-        RowEncoding encoding = rules.encoding();
-        @Nullable Object[] nulls = new Object[encoding.width()];
-        QueryBuilder values = new QueryBuilder();
-        String before = "values (";
-        for (WriteRows.Conflict conflict :
-                conflicts.isEmpty() ? List.of(new WriteRows.Conflict(nulls, nulls)) : conflicts) {
+    /** The rows that were written have to be given to it. */
+    public Optional<QuerySyntax> returning() {
+        List<Query.Item> items = write.returning().value();
+        if (items.isEmpty()) {
+            return Optional.empty();
+        }
+        Span at = write.returning().at();
+        if (!write.change().from().value().isEmpty()
+                && items.stream()
+                        .anyMatch(item -> item.value() instanceof Expr.Star star
+                                && star.qualifier().isEmpty())) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "RETURNING can use only the rows that were written, and subqueries",
+                    "Write RETURNING " + alias + ".* for all their columns.",
+                    syntax.offsetOf(at));
+        }
+        List<Source> from = List.of(source(List.of(WriteQuery.GIVEN)));
+        Query select = new Query.Select(at, false, List.of(), items, from, null, List.of(), false, null, Map.of());
+        return Optional.of(query(
+                new WriteQuery.Queried(select, false),
+                List.of(),
+                "SELECT " + syntax.text(at) + " FROM " + Token.name(alias),
+                GivenRows.descriptor(table.columns())));
+    }
+
+    /** A query that has a row for each given one that meets the condition of a {@code DELETE}. */
+    public QuerySyntax condition() {
+        Selection selection = new Selection();
+        var unused = selection.key();
+        return selection.ofGiven(List.of(alias));
+    }
+
+    private Source source(List<String> path) {
+        return new Source.Table(write.table().at(), path, null, new Source.Alias(alias, List.of(), List.of()));
+    }
+
+    private QuerySyntax query(
+            WriteQuery.Body body, List<WriteQuery.Target> targets, String text, @Nullable TableDescriptor given) {
+        return syntax.part(
+                new WriteQuery(write.table().at(), write.with().value(), body, targets),
+                syntax.text(write.with().at()) + " " + text,
+                given);
+    }
+
+    private Values inserted(Write.Insert insert) {
+        List<Integer> columns =
+                insert.columns().isEmpty() ? range(table.columns().size()) : positions(insert.columns());
+        Write.Part<Query> source = insert.query();
+        if (source != null) {
+            List<Cell> cells = defaults();
             for (int i = 0; i < columns.size(); i++) {
-                values.sql(i == 0 ? before : ",")
-                        .cast(List.of(parameter.apply(conflict.proposed()[i], encoding.type(i))), columns.get(i));
+                int position = i;
+                int column = columns.get(i);
+                if (!isOverridden(insert, column)) {
+                    cells.set(column, (computed, arguments) -> {
+                        if (position >= computed.length) {
+                            return TableRules.DEFAULT;
+                        }
+                        requireOwnValueAllowed(column, overridesSystem());
+                        return computed[position];
+                    });
+                }
             }
-            encoding.keyColumns()
-                    .forEach(i -> values.sql(",")
-                            .cast(
-                                    List.of(parameter.apply(conflict.existing()[i], encoding.type(i))),
-                                    table.storedColumns().get(i)));
-            values.sql(")");
-            before = ", (";
+            WriteQuery.Body body =
+                    new WriteQuery.Queried(source.value(), !insert.columns().isEmpty());
+            return new Values(query(body, map(columns, this::target), syntax.text(source.at()), null), List.of(cells));
         }
-        return withProposed(values.tokens(), table.primaryKey());
-    }
-
-    /** @param key the columns of the existing row that follow each proposed one */
-    private List<Token> withProposed(List<Token> rows, List<String> key) {
-        return withProposed(
-                rows,
-                key,
-                (source, join) -> new QueryBuilder()
-                        .add(syntax.with)
-                        .add(changeQuery(source, join))
-                        .tokens());
-    }
-
-    /** @param query is made of the proposed rows as a table, and of their ON clause */
-    <T> T withProposed(List<Token> rows, List<String> key, BiFunction<List<Token>, List<Token>, T> query) {
-        QueryBuilder source = new QueryBuilder().sql("(").add(rows).sql(") as").name(PROPOSED);
-        QueryBuilder join = new QueryBuilder();
-        for (int i = 0; i < columns.size(); i++) {
-            source.sql(i == 0 ? "(" : ",").name(columns.get(i).name());
-        }
-        for (int i = 0; i < key.size(); i++) {
-            source.sql(",").name("$key" + i);
-            join.sql(i == 0 ? "on" : "and")
-                    .column(syntax.alias, key.get(i))
-                    .sql("=")
-                    .column(PROPOSED, "$key" + i);
-        }
-        return query.apply(source.sql(")").tokens(), join.tokens());
-    }
-
-    /** The query of RETURNING. It has to run on the rows that were written, in place of the table's. */
-    public List<Token> returning() {
-        return new QueryBuilder()
-                .sql("select")
-                .add(syntax.returning)
-                .sql("from")
-                .add(target(table.name()))
-                .tokens();
-    }
-
-    /** With its schema if a common table could hide it. */
-    List<Token> target(String name) {
-        QueryBuilder target = syntax.with.isEmpty() ? new QueryBuilder() : new QueryBuilder().sql("public .");
-        return target.name(name).sql("as").name(syntax.alias).tokens();
-    }
-
-    private List<Token> checked(List<Token> value, TableColumn column) {
-        return QueryBuilder.checked(value, column, parameters);
-    }
-
-    /** @param join the ON clause for the other tables; empty if there is none */
-    private List<Token> changeQuery(List<Token> others, List<Token> join) {
-        QueryBuilder query = new QueryBuilder();
-        table.primaryKey().forEach(key -> query.select(item -> item.column(syntax.alias, key)));
-        if (!syntax.deletes()) {
-            updatedRow().forEach(value -> query.select(item -> item.add(value)));
-        }
-        return withFrom(query, others, join);
-    }
-
-    List<Token> withFrom(QueryBuilder query, List<Token> others, List<Token> join) {
-        query.sql("from").add(target(GeneratedKey.relation(table)));
-        if (!others.isEmpty()) {
-            query.sql(join.isEmpty() ? "," : "join").add(others).add(join);
-        }
-        if (!syntax.condition.isEmpty()) {
-            query.sql("where (").add(syntax.condition).sql(")");
-        }
-        return query.tokens();
-    }
-
-    private List<List<Token>> updatedRow() {
-
-        List<List<Token>> values = new ArrayList<>();
-        for (TableColumn column : columns) {
-            List<Token> given = assigned(values.size());
-            values.add(new QueryBuilder()
-                    .cast(given.isEmpty() ? given : checked(given, column), column)
-                    .tokens());
-        }
-        return values;
-    }
-
-    /** Each value of a VALUES list is cast by itself, so that the rows need no common type. */
-    private List<Token> proposedRows() {
-        List<List<List<Token>>> rows = syntax.valueRows;
-        List<TableColumn> given = targets.stream().map(columns::get).toList();
-        List<List<Token>> items = syntax.selectedItems();
-        QueryBuilder query = new QueryBuilder();
-        for (TableColumn column : columns) {
-            int at = given.indexOf(column);
-            List<Token> value = at < 0
-                    ? List.of()
-                    : rows.isEmpty()
-                            ? selected(column, items.size() == targets.size() ? items.get(at) : List.of())
-                            : new QueryBuilder().column(SOURCE, column.name()).tokens();
-            query.select(item -> item.stored(value, column));
-        }
-        query.sql("from (").add(rows.isEmpty() ? syntax.source : List.of());
-        for (int r = 0; r < rows.size(); r++) {
-
-            query.sql(r == 0 ? "values" : ",");
-            for (int i = 0; i < targets.size(); i++) {
-                query.sql(i == 0 ? "(" : ",").cast(checked(rows.get(r).get(i), given.get(i)), given.get(i));
-            }
-            query.sql(")");
-        }
-        query.sql(") as").name(SOURCE);
-        for (int i = 0; i < targets.size(); i++) {
-            query.sql(i == 0 ? "(" : ",").name(given.get(i).name());
-        }
-        return query.sql(")").tokens();
-    }
-
-    /** A string or a parameter in a select list takes the type of its column, as in a list of values. */
-    boolean isUntyped(List<Token> item) {
-        return item.size() == 1
-                && (item.get(0).is("null")
-                        || Set.of(Token.Kind.STRING, Token.Kind.PARAMETER)
-                                .contains(item.get(0).kind()))
-                && syntax.source.stream().noneMatch(token -> token.isOneOf(Set.of("union", "intersect", "except")));
-    }
-
-    private List<Token> selected(TableColumn column, List<Token> item) {
-        return checked(
-                isUntyped(item)
-                        ? item
-                        : new QueryBuilder().column(SOURCE, column.name()).tokens(),
-                column);
-    }
-
-    private List<TableColumn> targets(int values) {
-        List<TableColumn> targets = syntax.columns.isEmpty() ? columns : resolve(syntax.columns);
-        if (values > targets.size()) {
+        int width = insert.values().getFirst().size();
+        if (width > columns.size()) {
             throw new SqlFailure(SqlState.SYNTAX, "INSERT has more expressions than target columns");
-        } else if (values < syntax.columns.size()) {
+        } else if (width < insert.columns().size()) {
             throw new SqlFailure(SqlState.SYNTAX, "INSERT has more target columns than expressions");
         }
-        return targets.subList(0, values);
+        // All rows are one row of the query, so that they need no common type, and no union.
+        Selection selection = new Selection();
+        List<List<Cell>> all = map(insert.values(), row -> {
+            if (row.size() != width) {
+                throw new SqlFailure(SqlState.SYNTAX, "VALUES lists must all be the same length");
+            }
+            List<Cell> cells = defaults();
+            for (int i = 0; i < width; i++) {
+                if (!isOverridden(insert, columns.get(i))) {
+                    cells.set(columns.get(i), selection.value(row.get(i), columns.get(i), overridesSystem()));
+                }
+            }
+            return cells;
+        });
+        return new Values(selection.values.isEmpty() ? null : selection.of(List.of(), "", null), all);
     }
 
-    private List<TableColumn> resolve(List<Token> names) {
-        return resolve(names, table);
+    private boolean isOverridden(Write.Insert insert, int column) {
+        return insert.overriding().equals("user") && rules.column(column).identity() != TableRules.Identity.NONE;
+    }
+
+    private boolean overridesSystem() {
+        Write.Insert insert = write.insert();
+        return insert != null && insert.overriding().equals("system");
+    }
+
+    private void requireOwnValueAllowed(int column, boolean overridesSystem) {
+        if (!overridesSystem && rules.column(column).identity() == TableRules.Identity.ALWAYS) {
+            throw new SqlFailure(
+                    SqlState.GENERATED_ALWAYS,
+                    "column \"" + table.columns().get(column).name()
+                            + "\" is GENERATED ALWAYS, and can only be set to DEFAULT",
+                    assigns(column) ? null : "Use OVERRIDING SYSTEM VALUE to override.");
+        }
+    }
+
+    private List<Cell> defaults() {
+        return new ArrayList<>(Collections.nCopies(table.columns().size(), constant(TableRules.DEFAULT)));
+    }
+
+    private static Cell constant(@Nullable Object value) {
+        return (computed, arguments) -> value;
+    }
+
+    private Values changed() {
+        Write.Change change = write.change();
+        Selection selection = new Selection();
+        List<Cell> key = selection.key();
+        List<Cell> cells = defaults();
+        List<Integer> columns = positions(map(change.assignments(), Write.Assignment::column));
+        for (int i = 0; i < columns.size(); i++) {
+            assigned.set(columns.get(i));
+            cells.set(
+                    columns.get(i), selection.value(change.assignments().get(i).value(), columns.get(i), false));
+        }
+        // The schema keeps a common table from hiding it.
+        String relation = GeneratedKey.relation(table);
+        String others = syntax.text(change.from().at());
+        return new Values(
+                write.insert() != null
+                        ? selection.ofGiven(List.of(alias, PROPOSED))
+                        : selection.of(
+                                concat(
+                                        List.of(source(List.of("public", relation))),
+                                        change.from().value()),
+                                " FROM " + (write.with().value().tables().isEmpty() ? "" : "public.")
+                                        + Token.name(relation) + " AS " + Token.name(alias)
+                                        + (others.isEmpty() ? "" : ", " + others),
+                                change.where()),
+                List.of(write.verb() == Write.Verb.DELETE ? key : concat(key, cells)));
+    }
+
+    /** A plain text is fitted to the length of its column when the row is completed, which has a code of its own for the error. */
+    private WriteQuery.Target target(int position) {
+        TableColumn column = table.storedColumns().get(position);
+        boolean isPlainText = rules.encoding().type(position).equals(BaseType.TEXT.single())
+                && column.textType().isEmpty();
+        return new WriteQuery.Target(
+                column.name(), isPlainText ? Type.TEXT : rules.encoding().boundType(position));
+    }
+
+    /** The select list of a query. */
+    private final class Selection {
+        private final List<Expr> values = new ArrayList<>();
+        private final List<String> texts = new ArrayList<>();
+        private final List<WriteQuery.Target> targets = new ArrayList<>();
+
+        List<Cell> key() {
+            return map(rules.encoding().keyColumns(), column -> {
+                String name = table.storedColumns().get(column).name();
+                return computed(
+                        new Expr.Name(write.table().at(), List.of(alias, name)),
+                        Token.name(alias) + "." + Token.name(name),
+                        column);
+            });
+        }
+
+        Cell value(Write.Part<Expr> written, int column, boolean overridesSystem) {
+            if (Write.isDefault(written.value())) {
+                return constant(TableRules.DEFAULT);
+            }
+            requireOwnValueAllowed(column, overridesSystem);
+            Cell plain = switch (written.value()) {
+                case Expr.Literal literal -> literal(literal, rules.encoding().type(column));
+                case Expr.Name name
+                when syntax.text(written.at()).startsWith("$") ->
+                    parameter(Integer.parseInt(name.parts().getFirst().substring(1)) - 1, column);
+                default -> null;
+            };
+            return plain != null ? plain : computed(written.value(), syntax.text(written.at()), column);
+        }
+
+        Cell computed(Expr value, String text, int column) {
+            int position = values.size();
+            values.add(value);
+            texts.add(text + " AS c" + position);
+            targets.add(target(column));
+            return (computed, arguments) -> computed[position];
+        }
+
+        QuerySyntax of(List<Source> from, String fromText, Write.@Nullable Part<Expr> where) {
+            return query(
+                    new WriteQuery.Selected(values, from, where == null ? null : where.value()),
+                    targets,
+                    text(fromText, where),
+                    null);
+        }
+
+        /** @param names those of the table's rows that each given row consists of */
+        QuerySyntax ofGiven(List<String> names) {
+            List<TableColumn> columns = GeneratedKey.withColumns(table);
+            List<TableColumn> all = new ArrayList<>();
+            names.forEach(name -> columns.forEach(
+                    column -> all.add(new TableColumn(all.size() + " " + column.name(), column.type()))));
+            Write.Part<Expr> where = write.change().where();
+            return query(
+                    new WriteQuery.OfGiven(
+                            values, names, map(columns, TableColumn::name), where == null ? null : where.value()),
+                    targets,
+                    text(" FROM " + Token.name(alias), where),
+                    GivenRows.descriptor(all));
+        }
+
+        private String text(String from, Write.@Nullable Part<Expr> where) {
+            return "SELECT " + String.join(", ", texts) + from
+                    + (where == null ? "" : " WHERE " + syntax.text(where.at()));
+        }
+    }
+
+    /** Null if it needs a conversion, or if it is wrong: the binder then says why, and where. */
+    private @Nullable Cell literal(Expr.Literal literal, SqlType type) {
+        String text = literal.text();
+        if (!literal.isString() && text.equals("null")) {
+            return constant(null);
+        }
+        boolean isOfType = literal.isString()
+                || (!type.isArray()
+                        && (Character.isLetter(text.charAt(0)) ? type.base() == BaseType.BOOL : isNumber(type.base())));
+        try {
+            return isOfType ? constant(TextValues.read(text, type, zone)) : null;
+        } catch (SqlFailure e) {
+            return null;
+        }
+    }
+
+    private static boolean isNumber(BaseType type) {
+        return type.isWholeNumber() || type == BaseType.NUMERIC || type == BaseType.FLOAT4 || type == BaseType.FLOAT8;
+    }
+
+    /** Null if it needs a conversion. Drivers such as JDBC's declare each string as text, also for a uuid or an enum. */
+    private @Nullable Cell parameter(int position, int column) {
+        SqlType stored = rules.encoding().type(column);
+        SqlType wanted = rules.encoding().clientType(column);
+        SqlType given = Objects.requireNonNullElse(parameters.get(position), wanted);
+        parameters.set(position, given);
+        if (given.isArray() != stored.isArray()) {
+            return null;
+        } else if (given.base() == stored.base() && !stored.base().isText()) {
+            return (computed, arguments) -> arguments.get(position);
+        }
+        boolean keepsText = given.base() == wanted.base()
+                || (given.base().isText() && stored.base().isText())
+                || (given.base().isWholeNumber() && isNumber(stored.base()));
+        return !keepsText
+                ? null
+                : (computed, arguments) -> {
+                    Object value = arguments.get(position);
+                    return value == null ? null : TextValues.read(Arguments.text(value, given), stored, zone);
+                };
+    }
+
+    private List<Integer> positions(List<Expr.Name> names) {
+        return positions(names, table, syntax);
     }
 
     /** The columns of these names, each of which may be given once. */
-    public static List<TableColumn> resolve(List<Token> names, TableDescriptor table) {
-        List<TableColumn> found = new ArrayList<>();
-        for (Token name : names) {
-            TableColumn column = table.columns().stream()
-                    .filter(each -> each.name().equalsIgnoreCase(name.text()))
-                    .findFirst()
-                    .orElseThrow(() -> new SqlFailure(
-                            SqlState.UNKNOWN_COLUMN,
-                            "column \"" + name.text() + "\" of relation \"" + table.name() + "\" does not exist",
-                            null,
-                            name.offset()));
-            if (found.contains(column)) {
+    static List<Integer> positions(List<Expr.Name> names, TableDescriptor table, QuerySyntax syntax) {
+        List<String> known = map(table.columns(), TableColumn::name);
+        List<Integer> found = new ArrayList<>();
+        for (Expr.Name written : names) {
+            String name = written.parts().getLast();
+            int position = known.indexOf(name);
+            if (position < 0) {
+                throw new SqlFailure(
+                        SqlState.UNKNOWN_COLUMN,
+                        "column \"" + name + "\" of relation \"" + table.name() + "\" does not exist",
+                        known.stream()
+                                .filter(name::equalsIgnoreCase)
+                                .map(other ->
+                                        "Write \"" + other + "\": a name without double quotes is read in lower case.")
+                                .findFirst()
+                                .orElse(null),
+                        syntax.offsetOf(written.at()));
+            } else if (found.contains(position)) {
                 throw new SqlFailure(
                         SqlState.SYNTAX,
-                        "column \"" + name.text() + "\" specified more than once",
+                        "column \"" + name + "\" specified more than once",
                         null,
-                        name.offset());
+                        syntax.offsetOf(written.at()));
             }
-            found.add(column);
+            found.add(position);
         }
         return found;
     }
 
-    /** PostgreSQL's command tag. */
-    public String tag(WriteSet changes) {
-        return switch (syntax.verb) {
-            case INSERT -> "INSERT 0 " + changes.inserted().size();
-            case UPDATE -> "UPDATE " + changes.inserted().size();
-            case DELETE -> syntax.verb().equals("TRUNCATE") ? "TRUNCATE TABLE" : "DELETE " + changes.deletedCount();
-        };
+    /** The same for the names after the table of a {@code COPY}. */
+    public static List<Integer> positions(List<Token> names, TableDescriptor table) {
+        List<Expr.Name> parsed = new ArrayList<>();
+        int start = 0;
+        for (Token name : names) {
+            parsed.add(new Expr.Name(new Span(start, start), List.of(name.text())));
+            start += name.sql().length() + 1;
+        }
+        return positions(parsed, table, new QuerySyntax(names));
     }
 }

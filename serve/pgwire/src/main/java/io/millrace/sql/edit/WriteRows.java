@@ -5,12 +5,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the expressions of a write. Each row has a value for each visible column; it is ignored if the statement assigns nothing or {@code DEFAULT}. */
+/** Computes the expressions of a write. Each row has a value or {@link TableRules#DEFAULT} for each visible column; an UPDATE ignores those that it does not assign. */
 public interface WriteRows {
     /** A row that an INSERT proposes, and the one that is in its way. */
     record Conflict(@Nullable Object[] existing, @Nullable Object[] proposed) {
-        @Nullable
-        Object[] both() {
+        public @Nullable Object[] both() {
             @Nullable Object[] both = Arrays.copyOf(existing, existing.length + proposed.length);
             System.arraycopy(proposed, 0, both, existing.length, proposed.length);
             return both;

@@ -155,7 +155,7 @@ public final class WriteSet {
                 .toList();
     }
 
-    int deletedCount() {
+    public int deletedCount() {
         return deleted.size();
     }
 

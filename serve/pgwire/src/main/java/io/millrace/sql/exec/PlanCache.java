@@ -1,7 +1,6 @@
 package io.millrace.sql.exec;
 
 import io.millrace.base.SearchPath;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.sql.type.SqlType;
@@ -35,11 +34,10 @@ public final class PlanCache {
      *
      * @param revision that of the served tables
      */
-    public record Scope(
-            long revision, ReadDefinitions definitions, SearchPath path, ZoneId zone, ClientTypes clients) {}
+    public record Scope(long revision, ReadDefinitions definitions, SearchPath path, ZoneId zone) {}
 
-    /** @param isNeutral whether it is read as {@link NeutralSyntax} */
-    public record Key(String text, List<@Nullable SqlType> declared, boolean isNeutral, Scope scope) {}
+    /** @param targets the columns to which a write assigns the values of the query */
+    public record Key(String text, List<Object> targets, List<@Nullable SqlType> declared, Scope scope) {}
 
     /** @param types null for a plan of which all arguments are constants */
     private record Variant(ReadPlan plan, @Nullable List<Type> types, Map<Integer, Optional<String>> constants) {

@@ -1,6 +1,7 @@
 package io.millrace.sql.exec;
 
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.table.GivenRows;
 import io.millrace.sql.table.SessionCaller;
 import io.millrace.sql.table.TableAccess;
 import java.util.List;
@@ -18,7 +19,8 @@ public record ReadEnvironment(
         List<@Nullable Object> parameters,
         SessionCaller session,
         Function<TableDescriptor, TableAccess> tables,
-        Runnable checkCanceled) {
+        Runnable checkCanceled,
+        GivenRows given) {
     /** For expressions that depend on nothing but a row. */
     static final ReadEnvironment NONE = new ReadEnvironment(
             List.of(),
@@ -28,10 +30,11 @@ public record ReadEnvironment(
             table -> {
                 throw new IllegalStateException("No session reads " + table.name());
             },
-            () -> {});
+            () -> {},
+            GivenRows.NONE);
 
     /** For a plan whose tables the caller opens. */
     static ReadEnvironment of(SessionCaller session) {
-        return new ReadEnvironment(List.of(), session, NONE.tables, () -> {});
+        return new ReadEnvironment(List.of(), session, NONE.tables, () -> {}, GivenRows.NONE);
     }
 }

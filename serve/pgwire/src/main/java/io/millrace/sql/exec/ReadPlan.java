@@ -12,8 +12,8 @@ import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.postgres.BoundRead;
+import io.millrace.planner.postgres.WriteQuery;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.serve.rights.ViewReads;
@@ -49,7 +49,7 @@ public final class ReadPlan {
     private final Optional<ProjectRelations.Computed> computed;
     private final boolean isReusable;
     private final @Nullable DirectPlan direct;
-    private volatile @Nullable List<ResultColumn> columns;
+    private final List<ResultColumn> columns;
 
     /**
      * @param isGeneric see {@link BoundRead#of}
@@ -63,7 +63,7 @@ public final class ReadPlan {
             boolean isGeneric,
             Function<String, Optional<TableMoment>> tables) {
         try {
-            this.bound = BoundRead.of(syntax.query(), catalog, arguments, isGeneric);
+            this.bound = syntax.bind(catalog, arguments, isGeneric);
             this.rows = Optimizer.forRead(bound.rows(), catalog.context());
             this.read = catalog.read();
             this.served = ReadTables.of(read, tables);
@@ -76,6 +76,8 @@ public final class ReadPlan {
             throw tooDeep();
         }
         this.arguments = arguments;
+        this.columns = zip(
+                bound.names(), bound.types(), (name, type) -> new ResultColumn(name, SqlType.forClients(type.sql())));
         this.computed = catalog.computed();
         this.views = catalog.views();
         this.isReusable = !catalog.hasGivenClock() && readsOnlyServed();
@@ -96,18 +98,8 @@ public final class ReadPlan {
         return types;
     }
 
-    /** That of a parameter which the client has left open. */
-    public Type parameterType(int position) {
-        return bound.parameterTypes().getOrDefault(position, Type.TEXT);
-    }
-
-    /** With the types that the binder has derived. */
-    public List<ResultColumn> columnsFor(ClientTypes clients) {
-        return zip(
-                bound.names(),
-                bound.types(),
-                (name, type) -> new ResultColumn(
-                        name, SqlType.forClients(type.sql(), clients).withoutFreeScale()));
+    public List<ResultColumn> columns() {
+        return columns;
     }
 
     public Collection<TableDescriptor> tables() {
@@ -118,12 +110,17 @@ public final class ReadPlan {
         return served.byName().values().stream().map(ReadTables.Served::descriptor);
     }
 
+    /** The columns of the rows that a write gives it, if it reads any. */
+    public Optional<TableDescriptor> given() {
+        return Optional.ofNullable(read.get(WriteQuery.GIVEN));
+    }
+
     public ViewReads views() {
         return views;
     }
 
     public boolean readsOnlyServed() {
-        return served.byName().size() == read.size();
+        return served.byName().size() + (read.containsKey(WriteQuery.GIVEN) ? 1 : 0) == read.size();
     }
 
     /** Whether it holds for as long as the catalog does not change. */
@@ -134,16 +131,6 @@ public final class ReadPlan {
     /** Null if only DuckDB can run it. */
     public @Nullable DirectPlan direct() {
         return direct;
-    }
-
-    /** Those that its clients get, which are computed once. */
-    public List<ResultColumn> columns(Function<ReadPlan, List<ResultColumn>> describe) {
-        List<ResultColumn> known = columns;
-        if (known == null) {
-            known = describe.apply(this);
-            columns = known;
-        }
-        return known;
     }
 
     public ScanSelections selections(ReadEnvironment environment) {

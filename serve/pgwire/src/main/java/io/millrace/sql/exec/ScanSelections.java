@@ -17,12 +17,10 @@ import io.millrace.serve.store.Restriction;
 import io.millrace.serve.store.Row;
 import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.SortKey;
-import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.plan.KernelCalls;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.time.DateTimeException;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -41,7 +39,7 @@ public final class ScanSelections {
     private final ReadTables tables;
     private final ReadEnvironment environment;
     private final IdentityHashMap<ScanNode, Selection> byScan = new IdentityHashMap<>();
-    private final Map<String, Selection> byTable = new HashMap<>();
+
     private final Set<SharedNode.Definition> visited = new HashSet<>();
 
     private ScanSelections(ReadTables tables, ReadEnvironment environment) {
@@ -59,17 +57,6 @@ public final class ScanSelections {
         return byScan.getOrDefault(scan, ALL);
     }
 
-    /** Whether each scan of a table lists the keys that it needs. */
-    public boolean listsKeysOf(TableMoment table) {
-        Selection wanted = byTable.get(table.descriptor().name());
-        return wanted == null || wanted.where().keys(table.columns()) != null;
-    }
-
-    /** For a query whose scans cannot be told apart. */
-    public Selection ofTable(String name) {
-        return byTable.getOrDefault(name, ALL);
-    }
-
     /** Here, the ids of columns serve as registers. */
     private void visit(LogicalNode node, Demand demand) {
         if (node instanceof ScanNode scan) {
@@ -77,7 +64,6 @@ public final class ScanSelections {
                 Selection wanted =
                         selection(new ScanColumns(scan, table.descriptor(), table.indexes(), id -> id), demand);
                 byScan.merge(scan, wanted, (one, other) -> ALL);
-                byTable.merge(table.descriptor().name(), wanted, (one, other) -> ALL);
             });
         } else if (node instanceof FilterNode filter) {
             visit(filter.input(), demand.and(filter.condition()));

@@ -26,8 +26,10 @@ import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.JoinType;
+import io.millrace.planner.postgres.WriteQuery;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.plan.ReadCatalog;
+import io.millrace.sql.plan.Representation;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -115,7 +117,7 @@ final class StepCompiler {
         if (given != null) {
             return given;
         } else if (node instanceof ScanNode scan) {
-            return scan(scan, demand);
+            return ReadCatalog.nameOf(scan).equals(WriteQuery.GIVEN) ? given(scan) : scan(scan, demand);
         } else if (node instanceof FilterNode filter) {
             Expression condition = resolve(filter.condition());
             return filtered(compile(filter.input(), demand.and(condition)), condition);
@@ -172,6 +174,24 @@ final class StepCompiler {
                 demand,
                 terms,
                 access);
+    }
+
+    private Step given(ScanNode scan) {
+        int[] columns = registers(scan.columns());
+        return leaf("Given Rows", (frame, consumer) -> {
+            for (@Nullable Object[] row : frame.environment.given().rows()) {
+                for (int i = 0; i < columns.length; i++) {
+                    Object value = Representation.ofClient(row[scan.positions().get(i)]);
+                    frame.registers[columns[i]] = value;
+                    frame.allow(0, Frame.sizeOf(value));
+                }
+                frame.allow(1, 0);
+                if (!consumer.getAsBoolean()) {
+                    return false;
+                }
+            }
+            return true;
+        });
     }
 
     private Step filtered(Step input, Expression condition) {

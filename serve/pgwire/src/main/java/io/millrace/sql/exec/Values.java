@@ -20,8 +20,11 @@ import org.apache.flink.table.types.logical.FloatType;
 import org.apache.flink.table.types.logical.IntType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
+import org.apache.flink.table.types.logical.MapType;
+import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.SmallIntType;
 import org.apache.flink.table.types.logical.TinyIntType;
+import org.apache.flink.table.types.logical.VarCharType;
 import org.jspecify.annotations.Nullable;
 
 /** The operators of a plan that are not kernels, on the values of {@link Term terms}. They agree with what {@code ScalarPrinter} has DuckDB compute. */
@@ -123,6 +126,8 @@ final class Values {
                 }
                 return all;
             };
+        } else if ((from instanceof RowType || from instanceof MapType) && to instanceof VarCharType) {
+            return json -> json;
         } else if (from instanceof BooleanType && to instanceof IntType) {
             return value -> (Boolean) value ? 1 : 0;
         } else if (to.is(LogicalTypeFamily.CHARACTER_STRING)

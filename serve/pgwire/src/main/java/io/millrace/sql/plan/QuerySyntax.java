@@ -1,79 +1,180 @@
 package io.millrace.sql.plan;
 
-import static java.util.Objects.requireNonNull;
-
+import io.millrace.planner.postgres.BoundRead;
+import io.millrace.planner.postgres.WriteQuery;
+import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
-import io.millrace.planner.postgres.syntax.Statement;
-import io.millrace.planner.postgres.syntax.StatementParser;
+import io.millrace.planner.postgres.syntax.Write;
+import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A client's query as the views' parser reads it, with the way back to the client's text. */
+/** A client's statement as the views' parser reads it, or a query that a write needs, with the way back to the client's text. */
 public final class QuerySyntax {
-    private final StringBuilder text = new StringBuilder();
-    private final NavigableMap<Integer, Integer> offsets = new TreeMap<>(Map.of(0, -1));
-    private @Nullable Query query;
+    private final String text;
 
-    public QuerySyntax(List<Token> tokens) {
-        for (Token token : tokens) {
-            offsets.put(text.length(), token.offset());
-            text.append(token.sql()).append(' ');
-        }
+    /** Null if the text is that of the client, or if no client has written it. */
+    private final @Nullable QuerySyntax statement;
+
+    private final List<Token> tokens;
+    private final @Nullable WriteQuery ofWrite;
+    private final @Nullable TableDescriptor given;
+    private @Nullable Query query;
+    private boolean isParsed;
+
+    private QuerySyntax(
+            String text,
+            List<Token> tokens,
+            @Nullable QuerySyntax statement,
+            @Nullable WriteQuery ofWrite,
+            @Nullable TableDescriptor given) {
+        this.text = text;
+        this.tokens = tokens;
+        this.statement = statement;
+        this.ofWrite = ofWrite;
+        this.given = given;
     }
 
-    QuerySyntax(String generated) {
-        text.append(generated);
+    public QuerySyntax(List<Token> tokens) {
+        this(textOf(tokens), tokens, null, null, null);
     }
 
     /** Of a query that no client has written. */
     public QuerySyntax(Query parsed) {
+        this(List.of());
         this.query = parsed;
+        this.isParsed = true;
+    }
+
+    private static String textOf(List<Token> tokens) {
+        StringBuilder text = new StringBuilder();
+        tokens.forEach(token -> text.append(token.sql()).append(' '));
+        return text.toString();
+    }
+
+    /**
+     * A query that this write needs.
+     *
+     * @param text says the same as a plain query, but for the assignments
+     * @param given the columns of {@link WriteQuery#GIVEN}, if it reads that
+     */
+    public QuerySyntax part(WriteQuery query, String text, @Nullable TableDescriptor given) {
+        return new QuerySyntax(text, List.of(), this, query, given);
+    }
+
+    /** Another query in its place, whose values are assigned to the same columns. */
+    public QuerySyntax replacedBy(List<Token> other) {
+        QuerySyntax plain = new QuerySyntax(other);
+        return ofWrite == null
+                ? plain
+                : plain.part(
+                        new WriteQuery(
+                                new Span(0, 0),
+                                Write.With.NONE,
+                                new WriteQuery.Queried(plain.query(), fillsAll()),
+                                ofWrite.targets()),
+                        plain.text,
+                        null);
+    }
+
+    /** What it means beyond its text. */
+    public List<Object> targets() {
+        return ofWrite == null ? List.of() : List.of(ofWrite.targets(), given(), fillsAll());
+    }
+
+    private boolean fillsAll() {
+        return ofWrite != null && ofWrite.body() instanceof WriteQuery.Queried source && source.fillsAll();
     }
 
     public String text() {
-        return text.toString();
+        return text;
+    }
+
+    public String text(Span part) {
+        return text.substring(part.start(), part.end());
+    }
+
+    public List<Token> tokens() {
+        return statement == null ? tokens : Statements.of(text).getFirst();
+    }
+
+    public Optional<TableDescriptor> given() {
+        return Optional.ofNullable(given);
     }
 
     /** @throws Refusal at a syntax error */
     public Query query() {
         if (query == null) {
-            if (text.isEmpty()
-                    || !(StatementParser.parse(Lexer.statement(text.toString(), 0)) instanceof Statement.Select select)
-                    || !select.prefix().isEmpty()) {
+            if (text.isEmpty()) {
                 throw new Span(0, 0).error("This is not a query", null);
             }
-            query = select.query();
+            query = Clause.of(text).query();
+            isParsed = true;
         }
         return query;
     }
 
+    /** @throws SqlFailure at a syntax error */
+    public Write write() {
+        try {
+            Write write = Write.parse(Lexer.statement(text, 0));
+            isParsed = true;
+            return write;
+        } catch (Refusal e) {
+            throw failure(e);
+        }
+    }
+
+    /** See {@link BoundRead#of}. */
+    public BoundRead bind(ReadCatalog catalog, List<BoundRead.Argument> arguments, boolean isGeneric) {
+        return ofWrite == null
+                ? BoundRead.of(query(), catalog, arguments, isGeneric)
+                : ofWrite.bind(catalog, arguments, isGeneric);
+    }
+
+    /** The place in the client's text; -1 if it has none. */
+    public int offsetOf(Span at) {
+        int end = 0;
+        for (Token token : tokens) {
+            end += token.sql().length() + 1;
+            if (end > at.start()) {
+                return token.offset();
+            }
+        }
+        return -1;
+    }
+
     /** The error as a client gets it. */
     public SqlFailure failure(Refusal refusal) {
-        int offset = requireNonNull(offsets.floorEntry(refusal.at().start())).getValue();
+        if (statement != null) {
+            return statement.failure(refusal);
+        }
+        int offset = offsetOf(refusal.at());
         Throwable ofValue = refusal.getCause();
         return ofValue != null
                 ? KernelCalls.failureOf(ofValue, offset)
-                : new SqlFailure(
-                        stateOf(refusal.missing()), String.valueOf(refusal.getMessage()), refusal.hint(), offset);
+                : new SqlFailure(stateOf(refusal), String.valueOf(refusal.getMessage()), refusal.hint(), offset);
     }
 
-    private SqlState stateOf(Refusal.@Nullable Missing missing) {
-        if (missing == null) {
-            return query == null ? SqlState.SYNTAX : SqlState.MALFORMED_QUERY;
-        }
-        return switch (missing) {
+    private SqlState stateOf(Refusal refusal) {
+        return switch (refusal.missing()) {
             case TABLE -> SqlState.UNKNOWN_TABLE;
             case COLUMN -> SqlState.UNKNOWN_COLUMN;
-            case FUNCTION -> SqlState.UNKNOWN_FUNCTION;
+            case FUNCTION, OVERLOAD -> SqlState.UNKNOWN_FUNCTION;
+            case CAST -> SqlState.TYPE_MISMATCH;
+            case COUNTERPART -> SqlState.SYNTAX;
+            case null ->
+                refusal.isUnsupported()
+                        ? SqlState.NOT_SUPPORTED
+                        : isParsed ? SqlState.MALFORMED_QUERY : SqlState.SYNTAX;
         };
     }
 }

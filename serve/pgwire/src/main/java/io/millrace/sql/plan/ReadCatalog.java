@@ -60,9 +60,9 @@ public final class ReadCatalog implements Catalog {
     /** The relations that the query or view which is being bound names. */
     private Set<String> named = views.named();
 
+    private Supplier<List<String>> tableNames = List::of;
     private boolean hasGivenClock;
     private boolean isPolicy;
-    private boolean readsUnknownKeysAsText;
 
     /** @param now the start of the transaction, in the session's time zone */
     public ReadCatalog(
@@ -106,11 +106,6 @@ public final class ReadCatalog implements Catalog {
         return hasGivenClock;
     }
 
-    /** Has key columns read as text if their type has no operations here: an opaque type, or an enum on a replica. Equal texts are equal keys. */
-    public void readUnknownKeysAsText() {
-        readsUnknownKeysAsText = true;
-    }
-
     public void bindPolicy() {
         isPolicy = true;
     }
@@ -132,9 +127,8 @@ public final class ReadCatalog implements Catalog {
                 : List.of();
     }
 
-    private LogicalType typeOf(TableDescriptor table, TableColumn column) {
-        boolean isText = (isPolicy
-                        || (readsUnknownKeysAsText && table.primaryKey().contains(column.name())))
+    private LogicalType typeOf(TableColumn column) {
+        boolean isText = isPolicy
                 && column.textType()
                         .filter(type -> type.family() == TextType.Family.OPAQUE
                                 || (type.family() == TextType.Family.ENUM
@@ -144,6 +138,16 @@ public final class ReadCatalog implements Catalog {
                 ? VarCharType.STRING_TYPE
                 : LogicalTypeParser.parse(column.type(), ReadCatalog.class.getClassLoader())
                         .copy(true);
+    }
+
+    /** For the hint at an unknown table. */
+    public void suggest(Supplier<List<String>> names) {
+        tableNames = names;
+    }
+
+    @Override
+    public List<String> tableNames() {
+        return tableNames.get();
     }
 
     public Optional<ProjectRelations.Computed> computed() {
@@ -202,10 +206,6 @@ public final class ReadCatalog implements Catalog {
                 .findFirst();
     }
 
-    public boolean isPython(String function) {
-        return definedName(function).filter(definitions::isPythonFunction).isPresent();
-    }
-
     /** Whether the project defines it in Java, in Python or in Flink's dialect, or over sources, so that only the engine can call it. */
     public boolean needsEngine(String function) {
         return definedName(function)
@@ -224,8 +224,8 @@ public final class ReadCatalog implements Catalog {
                     named.add(table.name());
                     List<TableColumn> columns = stored.equals(table.name()) ? table.columns() : table.storedColumns();
                     // Any cell can be NULL: other programs can write a table's topic.
-                    RowType type = new RowType(
-                            map(columns, column -> new RowType.RowField(column.name(), typeOf(table, column))));
+                    RowType type =
+                            new RowType(map(columns, column -> new RowType.RowField(column.name(), typeOf(column))));
                     ScanNode.Source source = new ScanNode.Source(
                             new CatalogTable(
                                     ObjectIdentifier.of("millrace", "public", name),

@@ -10,13 +10,17 @@ import io.millrace.sql.type.SqlType;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
@@ -195,6 +199,21 @@ public final class Representation {
             case ARRAY -> "to_json(list_transform(" + sql + ", lambda e: " + asJson("e", element(type)) + "))";
             case ROW, MAP, MULTISET -> "CAST(" + sql + " AS JSON)";
             default -> "to_json(" + sql + ")";
+        };
+    }
+
+    /** The reverse of {@link #forClient}. */
+    public static @Nullable Object ofClient(@Nullable Object value) {
+        return switch (value) {
+            case null -> null;
+            case Short number -> number.intValue();
+            case LocalDate date -> Math.toIntExact(date.toEpochDay());
+            case LocalTime time -> time.get(ChronoField.MILLI_OF_DAY);
+            case LocalDateTime local -> KernelValues.micros(TimestampData.fromLocalDateTime(local));
+            case OffsetDateTime moment -> KernelValues.micros(TimestampData.fromInstant(moment.toInstant()));
+            case List<?> elements ->
+                elements.stream().map(Representation::ofClient).toList();
+            default -> value;
         };
     }
 

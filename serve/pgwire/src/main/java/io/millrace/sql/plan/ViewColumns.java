@@ -6,6 +6,7 @@ import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -21,7 +22,8 @@ public final class ViewColumns {
     /** @throws SqlFailure if the view does not fit these tables */
     public static TableDescriptor of(
             String view, ReadDefinitions definitions, Function<String, Optional<TableDescriptor>> tables) {
-        QuerySyntax syntax = new QuerySyntax("SELECT * FROM " + Token.name(view));
+        QuerySyntax syntax = new QuerySyntax(
+                Statements.of("SELECT * FROM " + Token.name(view)).getFirst());
         try {
             BoundRead bound = BoundRead.of(
                     syntax.query(),

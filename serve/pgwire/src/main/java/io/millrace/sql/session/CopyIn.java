@@ -1,18 +1,20 @@
 package io.millrace.sql.session;
 
 import io.millrace.base.privileges.Privilege;
-import io.millrace.serve.table.TableColumn;
+import io.millrace.optimizer.logical.Lists;
+import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.copy.CopyOptions;
 import io.millrace.sql.copy.CopyReader;
-import io.millrace.sql.edit.Operands;
+import io.millrace.sql.duck.QueryContext;
 import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.ProjectEdits;
-import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.edit.TableView;
 import io.millrace.sql.edit.WritePlan;
 import io.millrace.sql.edit.WriteSet;
+import io.millrace.sql.plan.QuerySyntax;
+import io.millrace.sql.table.GivenRows;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.text.SqlFailure;
@@ -21,8 +23,11 @@ import io.millrace.sql.text.Token;
 import io.millrace.sql.type.ResultColumn;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +71,48 @@ public final class CopyIn implements Prepared {
         return Rows.done(VERB);
     }
 
+    /** The condition is read as that of a DELETE. */
+    private Predicate<@Nullable Object[]> filter(TableRules rules) {
+        if (condition.isEmpty()) {
+            return row -> true;
+        }
+        QuerySyntax syntax = new QuerySyntax(Lists.concat(
+                LockingQuery.words(
+                        "delete from " + Token.name(rules.descriptor().name()) + " where"),
+                condition));
+        QueryPlanner planner = new QueryPlanner(
+                session,
+                condition,
+                new WritePlan(
+                                syntax,
+                                syntax.write(),
+                                rules,
+                                List.of(),
+                                session.settings().zone())
+                        .condition(),
+                List.of());
+        QueryPlanner.Choice choice = planner.choose(List.of());
+        if (condition.stream().anyMatch(token -> token.is("select"))
+                || choice.plan().tables().size() > 1) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "the WHERE of a COPY cannot have a subquery",
+                    null,
+                    condition.getFirst().offset());
+        }
+        QueryContext context = session.contextOfOnly(new ReadPoint(Map.of(), List.of()));
+        return row -> {
+            try (Rows found = planner.run(
+                    choice,
+                    List.of(),
+                    choice.plan().columns(),
+                    context,
+                    new GivenRows(Collections.singletonList(row)))) {
+                return found.next() != null;
+            }
+        };
+    }
+
     /**
      * Takes the rows, and returns the command tag. It locks no row while it waits for the client.
      *
@@ -75,22 +122,15 @@ public final class CopyIn implements Prepared {
         ProjectEdits.EditableTable table = writes.table(VERB, name, Privilege.INSERT);
         TableRules rules = writes.begin(VERB, table);
         TableDescriptor descriptor = rules.descriptor();
-        RowExpression isWanted = new Operands(
-                        rules, Operands.Parameters.NONE, session.settings().zone())
-                .condition(condition, List.of(descriptor.name()))
-                .orElseThrow(() -> new SqlFailure(
-                        SqlState.MALFORMED_QUERY,
-                        "the WHERE of this COPY is not a valid condition on its columns",
-                        "It cannot have a subquery. Try it in a SELECT.",
-                        condition.get(0).offset()));
-        List<TableColumn> all = descriptor.columns();
-        int[] places = (listed.isEmpty() ? all : WritePlan.resolve(listed, descriptor))
-                .stream().mapToInt(all::indexOf).toArray();
+        Predicate<@Nullable Object[]> isWanted = filter(rules);
+        int[] places = (listed.isEmpty()
+                        ? Lists.range(descriptor.columns().size())
+                        : WritePlan.positions(listed, descriptor))
+                .stream().mapToInt(Integer::intValue).toArray();
         List<ResultColumn> columns = IntStream.of(places)
                 .mapToObj(
                         (options.format() == CopyOptions.Format.BINARY
-                                        ? SqlTable.columns(
-                                                descriptor, session.tables().clientTypes())
+                                        ? SqlTable.forClients(descriptor)
                                         : SqlTable.columns(descriptor))::get)
                 .toList();
         CopyReader reader = new CopyReader(
@@ -104,7 +144,7 @@ public final class CopyIn implements Prepared {
                 row[places[i]] = values[i];
             }
             rules.complete(row, session.functions());
-            if (Boolean.TRUE.equals(isWanted.evaluate(row, session.functions()))) {
+            if (isWanted.test(row)) {
                 changes.insert(row, session.functions());
             }
         });

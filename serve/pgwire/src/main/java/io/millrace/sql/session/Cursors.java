@@ -1,6 +1,5 @@
 package io.millrace.sql.session;
 
-import io.millrace.sql.edit.WriteSyntax;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -60,7 +59,7 @@ public final class Cursors {
         tokens.expect("cursor");
         boolean isHeld = !tokens.take("without", "hold") && tokens.take("with", "hold");
         tokens.expect("for");
-        if (WriteSyntax.matches(tokens.rest())) {
+        if (PreparedWrite.matches(tokens.rest())) {
             throw tokens.unexpected();
         }
         Prepared query = session.query(tokens.until(Set.of()), declared);

@@ -34,7 +34,7 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
     }
 
     /** @param isWanted gets the name of each function, with its schema unless that is {@code public} */
-    static boolean calls(List<Token> query, Predicate<String> isWanted) {
+    private static boolean calls(List<Token> query, Predicate<String> isWanted) {
         Tokens tokens = new Tokens(query);
         while (!tokens.isAtEnd()) {
             String schema = tokens.peek(-1).is(".") && !tokens.peek(-2).is("public")

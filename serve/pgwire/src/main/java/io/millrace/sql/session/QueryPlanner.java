@@ -1,25 +1,32 @@
 package io.millrace.sql.session;
 
-import io.millrace.plan.postgres.ClientTypes;
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.base.CpuShares;
 import io.millrace.planner.postgres.BoundRead;
-import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.duck.QueryContext;
+import io.millrace.sql.exec.DirectPlan;
 import io.millrace.sql.exec.Parameters;
 import io.millrace.sql.exec.PlanCache;
+import io.millrace.sql.exec.ReadEnvironment;
 import io.millrace.sql.exec.ReadPlan;
 import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.plan.ReadCatalog;
-import io.millrace.sql.plan.TypedColumns;
 import io.millrace.sql.plan.UnprintableException;
 import io.millrace.sql.table.GeneratedKey;
+import io.millrace.sql.table.GivenRows;
 import io.millrace.sql.table.ProjectRelations;
-import io.millrace.sql.table.SqlTables;
+import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
+import io.millrace.sql.type.BaseType;
+import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,49 +41,33 @@ import org.jspecify.annotations.Nullable;
  * custom plan, in which they are constants.
  */
 final class QueryPlanner {
-    private static final PlanCache.Fact<Boolean> APPLIES = new PlanCache.Fact<>("applies");
     private static final PlanCache.Fact<Boolean> NEEDS_ENGINE = new PlanCache.Fact<>("needs the engine");
     private static final PlanCache.Fact<List<@Nullable Type>> GENERIC_TYPES =
             new PlanCache.Fact<>("types of a generic plan");
 
     private final Session session;
     private final List<Token> query;
-    private final String text;
     private final QuerySyntax syntax;
     private final List<@Nullable SqlType> declared;
-    private final Mode mode;
     private PlanCache.@Nullable Statement cached;
 
-    /** What is bound. */
-    enum Mode {
-        AS_WRITTEN,
-        /** A form of the query in {@link NeutralSyntax}. */
-        NEUTRAL,
-        /** The same, with nothing but equalities. */
-        LOOKUP
+    /** @param parameters none unless the plan is generic */
+    record Choice(ReadPlan plan, List<@Nullable String> texts, List<@Nullable Object> parameters) {
+        /** The names of those that it reads. */
+        List<Token> tables() {
+            return map(plan.tables(), table -> new Token(Token.Kind.QUOTED_NAME, table.name(), -1));
+        }
     }
 
-    /** @param parameters none unless the plan is generic */
-    record Choice(ReadPlan plan, List<@Nullable Object> parameters) {}
-
-    /** @param declared null for a parameter whose use decides */
-    QueryPlanner(Session session, List<Token> query, List<@Nullable SqlType> declared) {
+    /**
+     * @param query the client's statement, which names the tables
+     * @param declared null for a parameter whose use decides
+     */
+    QueryPlanner(Session session, List<Token> query, QuerySyntax syntax, List<@Nullable SqlType> declared) {
         this.session = session;
         this.query = query;
-        this.syntax = new QuerySyntax(query);
-        this.text = syntax.text();
+        this.syntax = syntax;
         this.declared = new ArrayList<>(declared);
-        this.mode = Mode.AS_WRITTEN;
-    }
-
-    /** For the one neutral form of a query. */
-    QueryPlanner(QueryPlanner written, Query neutral, Mode mode) {
-        this.session = written.session;
-        this.query = written.query;
-        this.syntax = new QuerySyntax(neutral);
-        this.text = written.text;
-        this.declared = written.declared;
-        this.mode = mode;
     }
 
     /** The binder's type for one that a client has declared. */
@@ -96,23 +87,9 @@ final class QueryPlanner {
         if (cached == null || !cached.isValidIn(scope)) {
             cached = session.database()
                     .plans()
-                    .statement(new PlanCache.Key(text, declared, mode != Mode.AS_WRITTEN, scope));
+                    .statement(new PlanCache.Key(syntax.text(), syntax.targets(), declared, scope));
         }
         return cached;
-    }
-
-    /** Whether the query is in PostgreSQL's dialect. */
-    boolean applies() {
-        return session.relations().isPostgres()
-                || session.tables().clientTypes() == ClientTypes.POSTGRES
-                || types().collations().isDefaultDefined()
-                || cached().get(
-                                APPLIES,
-                                () -> new TypedColumns(query, namedTables()).hasStrictType()
-                                        || query.stream()
-                                                .anyMatch(token -> token.isName()
-                                                        && session.relations().needsExpansion(token.text()))
-                                        || EngineQuery.calls(query, catalog()::isPython));
     }
 
     /**
@@ -139,13 +116,64 @@ final class QueryPlanner {
                                 texts,
                                 () -> new ReadPlan(syntax, catalog(), arguments, true, this::served));
                 if (parameters != null && generic != null && generic.direct() != null) {
-                    return new Choice(generic, parameters.values());
+                    return new Choice(generic, texts, parameters.values());
                 }
             }
         } catch (SqlFailure e) {
             // The query needs the value of a parameter, or the custom plan has the same error.
         }
-        return new Choice(custom(texts), List.of());
+        return new Choice(custom(texts), texts, List.of());
+    }
+
+    /**
+     * Runs a plan directly if it touches few rows, and otherwise in DuckDB.
+     *
+     * @param explain the words before the query, if it is explained
+     */
+    Rows run(Choice choice, List<Token> explain, List<ResultColumn> columns, QueryContext ofSession, GivenRows given) {
+        QueryContext context = ofSession.forViewsOf(choice.plan);
+        ReadEnvironment environment = context.environment(choice.parameters, query, session.functions(), given);
+
+        DirectPlan direct = choice.plan.direct();
+        if (direct != null && !session.settings().get(Settings.DIRECT_READS).equals("off")) {
+            Rows rows = explain.isEmpty() ? direct.run(environment, columns) : null;
+            List<String> lines = explain.isEmpty() ? null : direct.explain(environment, explain.size() > 1);
+            if (rows != null) {
+                CpuShares.ofProcess().noteUrgent();
+                return rows;
+            } else if (lines != null) {
+                return Rows.ofLines(columns, lines);
+            }
+        }
+        return session.database()
+                .run(explain, direct == null ? choice.plan : custom(choice.texts), environment, columns, context);
+    }
+
+    /** The digits of a numeric parameter are not known when the query is described, so those of a result cannot be told. */
+    static List<ResultColumn> columns(ReadPlan plan, List<SqlType> parameters) {
+        return parameters.stream().noneMatch(type -> type.base() == BaseType.NUMERIC)
+                ? plan.columns()
+                : map(
+                        plan.columns(),
+                        column -> new ResultColumn(column.name(), column.type().withoutDigits()));
+    }
+
+    /** Fills in the types of the parameters whose use tells them. */
+    void inferTypes(List<@Nullable SqlType> types) {
+        if (!types.contains(null)) {
+            return;
+        }
+        describe().bound().parameterTypes().forEach((position, type) -> {
+            if (types.get(position) == null) {
+                boolean isOfBytes =
+                        type.kind() == Kind.ARRAY && type.element().kind() == Kind.BYTEA; // a result would be JSON
+                types.set(
+                        position,
+                        isOfBytes
+                                ? BaseType.BYTEA.single().array()
+                                : SqlType.forClients(type.sql()).withoutDigits());
+            }
+        });
     }
 
     private List<@Nullable Type> genericTypes() {
@@ -178,7 +206,7 @@ final class QueryPlanner {
     }
 
     /** @param texts the values of the parameters */
-    ReadPlan custom(List<@Nullable String> texts) {
+    private ReadPlan custom(List<@Nullable String> texts) {
         return cached().plan(null, texts, () -> {
             try {
                 return bind(arguments(texts, declaredTypes(false)));
@@ -193,14 +221,19 @@ final class QueryPlanner {
     }
 
     private ReadPlan bind(List<BoundRead.Argument> arguments) {
-        if (!needsEngine()) {
+        if (!needsEngine(cached())) {
             ReadPlan plan = new ReadPlan(syntax, catalog(), arguments, false, this::served);
-            if (mode != Mode.AS_WRITTEN || isPrintable(plan)) {
+            if (isPrintable(plan)) {
                 return plan;
             }
         }
+        if (syntax.given().isPresent()) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "ON CONFLICT, RETURNING and the WHERE of COPY cannot have what only the engine computes, such as a function in Java");
+        }
         EngineQuery engine = EngineQuery.of(
-                query,
+                syntax.tokens(),
                 arguments,
                 view -> session.relations()
                         .compute(
@@ -210,7 +243,7 @@ final class QueryPlanner {
                                 session.rights().now()));
         ReadCatalog catalog = catalog();
         catalog.add(engine.result());
-        return new ReadPlan(new QuerySyntax(engine.outer()), catalog, arguments, false, this::served);
+        return new ReadPlan(syntax.replacedBy(engine.outer()), catalog, arguments, false, this::served);
     }
 
     private boolean isPrintable(ReadPlan plan) {
@@ -222,13 +255,8 @@ final class QueryPlanner {
         }
     }
 
-    boolean needsEngine() {
-        return needsEngine(cached());
-    }
-
     private boolean needsEngine(PlanCache.Statement known) {
-        return mode == Mode.AS_WRITTEN
-                && known.get(NEEDS_ENGINE, () -> EngineQuery.isOne(query, catalog()::needsEngine));
+        return known.get(NEEDS_ENGINE, () -> EngineQuery.isOne(syntax.tokens(), catalog()::needsEngine));
     }
 
     private UserTypes types() {
@@ -241,9 +269,11 @@ final class QueryPlanner {
                 this::table,
                 session.names().path(),
                 session.transaction().startTime().atZone(session.settings().zone()));
-        if (mode == Mode.LOOKUP) {
-            catalog.readUnknownKeysAsText();
-        }
+        catalog.suggest(() -> Stream.concat(
+                        servedTables().map(TableDescriptor::name),
+                        session.relations().list().stream().map(ProjectRelations.Relation::name))
+                .distinct()
+                .toList());
         return catalog;
     }
 
@@ -259,11 +289,12 @@ final class QueryPlanner {
                 .or(() -> servedTables()
                         .filter(table -> GeneratedKey.relation(table).equals(name))
                         .findFirst())
-                .or(() -> mode == Mode.AS_WRITTEN ? unserved(name) : Optional.empty());
+                .or(() -> syntax.given().filter(given -> given.name().equals(name)))
+                .or(() -> unserved(name));
     }
 
     /** As the transaction sees them. */
-    Stream<TableDescriptor> servedTables() {
+    private Stream<TableDescriptor> servedTables() {
         return session.transaction().keepsMoment()
                 ? session.context(query).tables().values().stream().map(TableMoment::descriptor)
                 : session.tables().descriptors();
@@ -277,18 +308,12 @@ final class QueryPlanner {
         try {
             relation.get().ifPresent(found -> project.describe(name, true));
         } catch (SqlFailure e) {
-            return Optional.empty(); // its message quotes the project's SQL, which only operators may see
+            boolean isOperator = session.rights().now().isOperator(); // its message quotes the project's SQL
+            throw new SqlFailure(
+                    e.state(),
+                    "\"" + name + "\" cannot be read" + (isOperator ? ": " + e.getMessage() : ""),
+                    isOperator ? e.hint() : "An operator sees why.");
         }
         return relation.get().map(ProjectRelations.Relation::descriptor);
-    }
-
-    /** The tables, views and sources that the query names. */
-    List<TableDescriptor> namedTables() {
-        return Stream.concat(
-                        session.tables().descriptors().filter(table -> SqlTables.isNamed(table.name(), query)),
-                        session.relations().list().stream()
-                                .filter(each -> !each.kind().isServed() && SqlTables.isNamed(each.name(), query))
-                                .flatMap(each -> unserved(each.name()).stream()))
-                .toList();
     }
 }

@@ -13,7 +13,6 @@ import io.millrace.sql.duck.SessionCalls;
 import io.millrace.sql.edit.DdlTransaction;
 import io.millrace.sql.edit.Editor;
 import io.millrace.sql.edit.RowLocks;
-import io.millrace.sql.edit.WriteSyntax;
 import io.millrace.sql.exec.PlanCache;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.Overlay;
@@ -325,7 +324,7 @@ public final class Session implements AutoCloseable {
             return LockingSubquery.opening(statement, locking) < 0
                     ? new LockingQuery(this, statement, declared)
                     : new LockingSubquery(this, statement, locking, declared);
-        } else if (WriteSyntax.matches(statement)) {
+        } else if (PreparedWrite.matches(statement)) {
             return new PreparedWrite(this, writes(verb.equals("WITH") ? "a write" : verb), statement, declared);
         } else if (tokens.takeAny("select", "with", "values", "table", "from", "(", "explain")) {
             return new PreparedQuery(this, statement, declared);
@@ -468,7 +467,7 @@ public final class Session implements AutoCloseable {
             revision = revision == heldRevision ? revision : ownRevision;
         }
         return new PlanCache.Scope(
-                revision, relations().definitions(), names.path(), settings().zone(), tables.clientTypes());
+                revision, relations().definitions(), names.path(), settings().zone());
     }
 
     /** Whose reads {@code pg_stat_statements} counts. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The functions of sequences, advisory locks and other sessions, and what else an expression knows of its session. */
 final class SessionFunctions implements RowExpression.Environment, SessionCaller {
+    private static final long SLEEP_STEP_NANOS = 20_000_000;
+
     private final Session session;
     private final Map<String, Long> currentValues = new HashMap<>();
     private String lastSequence = "";
@@ -110,6 +113,7 @@ final class SessionFunctions implements RowExpression.Environment, SessionCaller
                                 .map(SessionFunctions::qualified)
                                 .orElse(null);
             case "statement_timestamp" -> statementStart();
+            case "pg_sleep" -> sleep(Double.parseDouble(arguments.get(0)));
             case "clock_timestamp" -> Instant.now();
             case "uuidv7" -> TimeUuids.version7(Instant.now());
             case "uuid_generate_v1", "uuid_generate_v1mc" -> TimeUuids.version1(Instant.now());
@@ -137,6 +141,15 @@ final class SessionFunctions implements RowExpression.Environment, SessionCaller
         return session.settings().get(name);
     }
 
+    private String sleep(double seconds) {
+        long begunNanos = System.nanoTime();
+        for (double left = seconds * 1e9; left > 0; left = seconds * 1e9 - (System.nanoTime() - begunNanos)) {
+            session.cancellation().checkWaiting();
+            LockSupport.parkNanos((long) Math.min(left, SLEEP_STEP_NANOS));
+        }
+        return "";
+    }
+
     private String resetStatistics() {
         if (!isOperator.getAsBoolean()) {
             throw new SqlFailure(SqlState.NOT_ALLOWED, "pg_stat_statements_reset needs the role operate");
@@ -154,11 +167,6 @@ final class SessionFunctions implements RowExpression.Environment, SessionCaller
         return Stream.of((name.contains(".") ? name : "public." + name).split("\\.", 2))
                 .map(part -> part.matches("[a-z_][a-z0-9_]*") ? part : Token.name(part))
                 .collect(Collectors.joining("."));
-    }
-
-    @Override
-    public String sequence(String name) {
-        return resolve(List.of(name));
     }
 
     private String resolve(List<String> path) {

@@ -7,7 +7,6 @@ import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
 import io.millrace.serve.table.PolicyReader;
 import io.millrace.sql.copy.CopyOptions;
-import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class Settings {
     public static final String READ_YOUR_WRITES = "millrace.read_your_writes";
 
-    static final String DUCKDB_DIALECT = "millrace.duckdb_dialect";
     static final String DIRECT_READS = "millrace.direct_reads";
     public static final String ROLE = "role";
     public static final String NO_ROLE = "none";
@@ -67,7 +65,7 @@ public final class Settings {
         know(ROLE, NO_ROLE, value -> value.equalsIgnoreCase(NO_ROLE) ? NO_ROLE : value);
         know(PolicyReader.CLAIMS_SETTING, "", value -> claims(value).isObject() ? value : null);
         know(DIRECT_READS, "on", Settings::onOrOff);
-        know(DUCKDB_DIALECT, "on", Settings::onOrOff);
+
         // As in PostgreSQL without synchronous standbys, the other levels mean the same as "on".
         know(
                 SYNCHRONOUS_COMMIT,
@@ -145,10 +143,8 @@ public final class Settings {
     }
 
     /** With the defaults of a project, if one runs. */
-    public Settings in(@Nullable ProjectEdits project, ProjectRelations relations) {
-        boolean isStrict = project == null ? relations.hasStrictDialect() : project.hasStrictDialect();
-        return with(DUCKDB_DIALECT, isStrict ? "off" : "on")
-                .with("TimeZone", zoneName(ZoneId.of(relations.timeZone())));
+    public Settings in(ProjectRelations relations) {
+        return with("TimeZone", zoneName(ZoneId.of(relations.timeZone())));
     }
 
     /** The same on a server that takes writes. */

@@ -97,11 +97,7 @@ final class TableCommands {
                         .descriptor()
                         .name();
                 writes.lockTable("TRUNCATE", table, true);
-                List<Token> statement = List.of(
-                        new Token(Token.Kind.WORD, "truncate", -1), new Token(Token.Kind.QUOTED_NAME, table, -1));
-                new PreparedWrite(session, writes, statement, List.of())
-                        .run(List.of())
-                        .close();
+                PreparedWrite.truncate(session, writes, table);
                 if (restarts) {
                     writes.pending().beginDdl().restartSequences(table);
                 }

@@ -20,21 +20,15 @@ import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
-import io.millrace.sql.type.SqlType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** A session's access to editable tables: its rights, its isolation from other writers, and what it has not committed yet. */
 final class Writes implements ForeignKeys.Tables {
-
-    private static final int MAX_SHAPES = 200;
-    private static final int MAX_SHAPE_TOKENS = 2_000;
 
     private final Session session;
     private final Editor editor;
@@ -43,11 +37,6 @@ final class Writes implements ForeignKeys.Tables {
 
     /** By name, the tables that a serializable transaction has read, at the moment that it reads. */
     private final Map<String, TableMoment> read = new HashMap<>();
-
-    private final Map<Shape, List<SqlType>> parameterTypes = new HashMap<>();
-
-    /** What the types of a write's parameters depend on, if it reads no other table. */
-    private record Shape(TableDescriptor table, List<Token> tokens, List<@Nullable SqlType> declared) {}
 
     Writes(Session session, Editor editor, RowLocks locks) {
         this.session = session;
@@ -110,17 +99,6 @@ final class Writes implements ForeignKeys.Tables {
     Sequences sequences() {
         DdlTransaction ddl = pending.ddl();
         return ddl == null ? editor.project().sequences() : ddl.sequences();
-    }
-
-    /** Remembers them, since many drivers prepare a statement again for each execution. */
-    List<SqlType> parameterTypes(
-            TableRules rules, List<Token> tokens, List<@Nullable SqlType> declared, Supplier<List<SqlType>> infer) {
-        if (parameterTypes.size() > MAX_SHAPES) {
-            parameterTypes.clear();
-        }
-        return tokens.size() > MAX_SHAPE_TOKENS
-                ? infer.get()
-                : parameterTypes.computeIfAbsent(new Shape(rules.descriptor(), tokens, declared), shape -> infer.get());
     }
 
     /** Called before a statement reads the table that it is going to write. Returns the definition to write it with. */

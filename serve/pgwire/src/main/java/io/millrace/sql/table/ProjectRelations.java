@@ -112,27 +112,12 @@ public interface ProjectRelations {
         return Set.of();
     }
 
-    /** Whether the project is written in PostgreSQL's dialect, so that queries are bound as its views are. */
-    default boolean isPostgres() {
-        return false;
-    }
-
-    /** Whether a query that is not valid in PostgreSQL's dialect fails by default. */
-    default boolean hasStrictDialect() {
-        return false;
-    }
-
     /** The time zone that a session begins with. */
     default String timeZone() {
         return "UTC";
     }
 
-    /** Whether this is a plain view that only a query in PostgreSQL's dialect can read, since there is no engine to compute it. */
-    default boolean needsExpansion(String name) {
-        return false;
-    }
-
-    /** What such queries can use besides tables. */
+    /** What queries can use besides tables. */
     default ReadDefinitions definitions() {
         return ReadDefinitions.NONE;
     }

@@ -1,6 +1,5 @@
 package io.millrace.sql.table;
 
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.RowCondition;
@@ -24,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A served table with the types that its columns have in SQL. Names are found whatever their case, as DuckDB finds them. */
+/** A served table with the types that its columns have in SQL.  Names are found whatever their case. */
 public final class SqlTable {
     private static final Duration LOAD_PATIENCE = Duration.ofSeconds(5);
 
@@ -36,7 +35,7 @@ public final class SqlTable {
     SqlTable(ServedTable served, TableRights rights) {
         this.rights = rights;
         this.served = served;
-        this.columns = columns(served.descriptor(), served.types().clients());
+        this.columns = forClients(served.descriptor());
         this.fields = new JsonFields(columns(served.descriptor()));
     }
 
@@ -47,9 +46,9 @@ public final class SqlTable {
     }
 
     /** With the types that clients get. */
-    public static List<ResultColumn> columns(TableDescriptor table, ClientTypes clients) {
+    public static List<ResultColumn> forClients(TableDescriptor table) {
         return table.columns().stream()
-                .map(column -> new ResultColumn(column.name(), SqlType.forClients(column.type(), clients)))
+                .map(column -> new ResultColumn(column.name(), SqlType.forClients(column.type())))
                 .toList();
     }
 

@@ -2,7 +2,6 @@ package io.millrace.sql.table;
 
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTable;
@@ -160,9 +159,5 @@ public final class SqlTables {
 
     public Stream<TableDescriptor> descriptors() {
         return uncommitted.get().descriptors(served);
-    }
-
-    public ClientTypes clientTypes() {
-        return served.types().clients();
     }
 }

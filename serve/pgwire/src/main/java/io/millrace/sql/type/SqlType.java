@@ -1,6 +1,5 @@
 package io.millrace.sql.type;
 
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.planner.postgres.value.Type;
 import java.math.BigDecimal;
@@ -46,11 +45,11 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
     }
 
     /** The same as clients get it. Enums, {@code citext} and opaque types are text, which is how drivers read the types that they do not know. */
-    public static SqlType forClients(String type, ClientTypes clients) {
+    public static SqlType forClients(String type) {
         SqlType stored = ofFlink(type);
         TextType own = TextType.parseElement(type).orElse(null);
-        if (own == null || (own.wasText() && clients == ClientTypes.TEXT)) {
-            return clients == ClientTypes.TEXT ? stored : stored.withoutFreeScale();
+        if (own == null) {
+            return stored.withoutFreeScale();
         }
         return switch (own.family()) {
             case JSON, JSONB, UUID, INTERVAL, INET, CIDR, BPCHAR ->
@@ -116,6 +115,10 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
     /** The type of a list of such values. */
     public SqlType array() {
         return isArray || base == BaseType.JSON ? BaseType.JSON.single() : new SqlType(base, true, precision, scale);
+    }
+
+    public SqlType withoutDigits() {
+        return new SqlType(base, isArray, 0, 0);
     }
 
     public SqlType element() {

@@ -157,7 +157,7 @@ final class Startup {
                 .results()
                 .forEach(option -> asked.put(
                         option.group(1).replace('-', '_'), option.group(2).replaceAll("\\\\(.)", "$1")));
-        Settings settings = Settings.of(userName()).in(project, relations);
+        Settings settings = Settings.of(userName()).in(relations);
         if (project != null) {
             settings = settings.writable();
         }

@@ -44,31 +44,15 @@ CREATE MACRO quote_literal(given) AS [CASE WHEN contains(plain, '\') THEN 'E''' 
   || replace(replace(plain, '\', '\\'), '''', '''''') || '''' FOR plain IN [as_text(given)]][1];
 CREATE MACRO quote_nullable(given) AS coalesce(quote_literal(given), 'NULL');
 
--- A difference of instants; see BoundPlan.
-CREATE MACRO elapsed_time(later, earlier) AS timezone('UTC', later::TIMESTAMPTZ) - timezone('UTC', earlier::TIMESTAMPTZ);
-
 -- Numbers
-CREATE MACRO div(dividend, divisor) AS ((dividend - dividend % divisor) / divisor)::HUGEINT;
-CREATE MACRO width_bucket(given, low, high, buckets) AS CASE WHEN low = high OR buckets <= 0
-    THEN raise_error('DATA', 'width_bucket needs two different bounds and a positive count')::INT
-  WHEN (given - low) * sign(high - low) < 0 THEN 0 WHEN (given - high) * sign(high - low) >= 0 THEN buckets + 1
-  ELSE floor(((given - low) * buckets)::DOUBLE / (high - low)) + 1 END::INT;
 CREATE MACRO postgres_pg_size_pretty(size) AS [[
   round(bytes / 1024 ^ (place - 1))::HUGEINT || ' ' || ['bytes', 'kB', 'MB', 'GB', 'TB', 'PB'][place]
   FOR place IN [1, 2, 3, 4, 5, 6] IF round(abs(bytes) / 1024 ^ (place - 1)) < 10240][1] FOR bytes IN [size::DOUBLE]][1];
-
--- A quotient of decimals is a double here, and 2.01 / 2 is just below 1.005. At 15 digits it is the exact quotient again.
-CREATE MACRO significant_digits(given) AS printf('%.15g', given::DOUBLE);
-CREATE MACRO quotient_text(given) AS
-  CASE WHEN typeof(given) = 'DOUBLE' AND abs(given::DOUBLE) < 1e12 THEN significant_digits(given) ELSE given::TEXT END;
-CREATE MACRO round_quotient(given, places) AS CASE WHEN typeof(given) = 'DOUBLE' AND places::INT BETWEEN 0 AND 14 AND abs(given) < 10 ^ (14 - places::INT)
-  THEN cast_to_type(round(significant_digits(given::DOUBLE * 10 ^ places::INT)::DOUBLE) / 10 ^ places::INT, round(given, places)) ELSE round(given, places) END;
 
 -- The sum of bigints is numeric, and dividing it gives a fraction. The branch that is never taken widens only that type.
 CREATE MACRO as_summand(given) AS CASE WHEN true THEN given ELSE millrace_sum_type(given) END;
 
 -- Dates and times. PostgreSQL's seconds and milliseconds have a fraction.
-CREATE MACRO round_time(given, unit, half) AS given + to_microseconds(coalesce(half - (date_part('microseconds', given) + half) % unit, 0)::BIGINT);
 CREATE MACRO second_field(given) AS date_part('microseconds', given)::DECIMAL(9, 0) * 0.000001;
 CREATE MACRO millisecond_field(given) AS date_part('microseconds', given)::DECIMAL(9, 0) * 0.001;
 CREATE MACRO any_field(field, given) AS CASE WHEN field::TEXT ~ '(?i)^s(ec(ond)?s?)?$' THEN second_field(given)
@@ -76,9 +60,6 @@ CREATE MACRO any_field(field, given) AS CASE WHEN field::TEXT ~ '(?i)^s(ec(ond)?
 CREATE MACRO postgres_date_trunc
   (field, given) AS date_trunc(field::TEXT, given),
   (field, given, zone) AS timezone(zone::TEXT, date_trunc(field::TEXT, timezone(zone::TEXT, given)));
-CREATE MACRO date_bin(stride, given, origin) AS time_bucket(
-  CASE WHEN date_part('month', stride::INTERVAL) = 0 AND date_part('year', stride::INTERVAL) = 0 THEN to_microseconds((epoch(stride::INTERVAL) * 1e6)::BIGINT)
-    ELSE raise_error('NOT_SUPPORTED', 'timestamps cannot be binned into intervals containing months or years')::INTERVAL END, given, origin);
 CREATE MACRO make_interval(years := 0, months := 0, weeks := 0, days := 0, hours := 0, mins := 0, secs := 0) AS
   to_months((12 * years + months)::INT) + to_days((7 * weeks + days)::INT) + to_minutes((60 * hours + mins)::BIGINT) + to_seconds(secs::DOUBLE);
 
@@ -93,8 +74,6 @@ CREATE MACRO array_positions(items, wanted) AS
   list_filter(list_transform(items, lambda element, place: if(element IS NOT DISTINCT FROM wanted, place::INT, NULL)), lambda place: place > 0);
 
 -- JSON
-CREATE MACRO json_pointer(steps) AS
-  array_to_string(['/' || replace(replace(step, '~', '~0'), '/', '~1') FOR step IN steps::TEXT[]], '');
 CREATE MACRO json_typeof(given) AS replace(regexp_replace(lower(json_type(given::JSON)), 'u?bigint|double', 'number'), 'varchar', 'string');
 CREATE MACRO json_of_kind(given, kind) AS CASE WHEN json_type(given::JSON) <> upper(kind)
   THEN raise_error('BAD_SETTING', 'the JSON value is not an ' || kind)::JSON ELSE given::JSON END;
@@ -104,7 +83,3 @@ CREATE MACRO postgres_json_array_length
 CREATE MACRO json_array_elements(given) AS unnest(json_extract(json_of_kind(given, 'array'), '$[*]'));
 CREATE MACRO json_array_elements_text(given) AS unnest(json_extract_string(json_of_kind(given, 'array'), '$[*]'));
 CREATE MACRO json_object_keys(given) AS unnest(json_keys(json_of_kind(given, 'object')));
-
--- For StrictTypes. The first marks a value that a write assigns to a column.
-CREATE MACRO assigned_to(target, target_type, given) AS given;
-CREATE MACRO millrace_noted() AS {'ok': NULL::BOOLEAN};

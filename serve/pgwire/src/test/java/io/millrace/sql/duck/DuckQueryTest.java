@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.Shop;
-import io.millrace.sql.exec.ScanSelections;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.ProjectRelations;
@@ -28,7 +27,7 @@ class DuckQueryTest {
             database,
             Statements.of("SELECT count(*) FROM range(1000000) a, range(1000000) b WHERE a.range + b.range = 7")
                     .get(0),
-            PlannedRun.ofText(ScanSelections.NONE),
+            PlannedRun.OF_CATALOG,
             new QueryContext(
                     Map.of(),
                     Overlay.Provider.NONE,

@@ -3,7 +3,6 @@ package io.millrace.serve.table;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.base.Json;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.postgres.EnumLabels;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.postgres.TypeKernels;
@@ -26,17 +25,16 @@ import java.util.stream.Collectors;
  * @param collations gives that of a collated type, if it is known; for no type, the default
  */
 public record ColumnTypes(
-        ClientTypes clients,
         Function<TextType, Optional<List<String>>> labels,
         Function<Optional<TextType>, Optional<Collation>> collations) {
-    public static final ColumnTypes DEFAULT = new ColumnTypes(ClientTypes.TEXT, type -> Optional.empty());
+    public static final ColumnTypes DEFAULT = new ColumnTypes(type -> Optional.empty());
 
     private static final Set<TextType.Family> STRINGS =
             Set.of(TextType.Family.COLLATED, TextType.Family.CITEXT, TextType.Family.BPCHAR);
 
     /** For a project without collations. */
-    public ColumnTypes(ClientTypes clients, Function<TextType, Optional<List<String>>> labels) {
-        this(clients, labels, type -> type.isEmpty() ? Optional.of(Collation.CODE_POINT) : Optional.empty());
+    public ColumnTypes(Function<TextType, Optional<List<String>>> labels) {
+        this(labels, type -> type.isEmpty() ? Optional.of(Collation.CODE_POINT) : Optional.empty());
     }
 
     /** Gives the values of a column as texts that have their order; empty if they have it themselves. */
@@ -76,25 +74,22 @@ public record ColumnTypes(
                 "Ask the 'millrace up' that runs the project, or give order= another column.");
     }
 
-    /** A column with PostgreSQL's name for its type, if clients get it as that type. */
+    /** A column with PostgreSQL's name for its type. */
     public TableColumn named(TableColumn column) {
         return TextType.parseElement(column.type())
-                .filter(type -> clients == ClientTypes.POSTGRES || !type.wasText())
                 .map(type -> new TableColumn(
                         column.name(), column.type().replace(type.storage().asSummaryString(), type.toString())))
                 .orElse(column);
     }
 
-    /** Gives a row or a key as HTTP has it: with nested values in place of the texts of {@code json} and {@code jsonb}, if the project asks for that. */
+    /** Gives a row or a key as HTTP has it: with nested values in place of the texts of {@code json} and {@code jsonb}. */
     public UnaryOperator<byte[]> forHttp(TableDescriptor table) {
-        Set<String> nested = clients == ClientTypes.TEXT
-                ? Set.of()
-                : table.columns().stream()
-                        .filter(column -> TextType.parseElement(column.type())
-                                .filter(TextType::isJson)
-                                .isPresent())
-                        .map(TableColumn::name)
-                        .collect(Collectors.toSet());
+        Set<String> nested = table.columns().stream()
+                .filter(column -> TextType.parseElement(column.type())
+                        .filter(TextType::isJson)
+                        .isPresent())
+                .map(TableColumn::name)
+                .collect(Collectors.toSet());
         return nested.isEmpty() ? UnaryOperator.identity() : row -> withNested(row, nested);
     }
 

@@ -80,6 +80,16 @@ public record Clause(List<Token> tokens) {
         return value;
     }
 
+    /** @throws Refusal unless it is one query */
+    public Query query() {
+        Tokens in = new Tokens(tokens);
+        Query query = new QueryParser(in).query();
+        if (!in.isAtEnd()) {
+            throw in.unexpected("the end of the statement");
+        }
+        return query;
+    }
+
     public TypeName type() {
         Tokens in = new Tokens(tokens);
         return TypeName.parse(in).collated(in);

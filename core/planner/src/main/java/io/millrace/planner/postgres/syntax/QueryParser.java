@@ -77,7 +77,7 @@ final class QueryParser {
         }
     }
 
-    private Query.CommonTable commonTable() {
+    Query.CommonTable commonTable() {
         Span at = in.peek().at();
         String name = in.identifier();
         List<String> columns = in.optionalNames();
@@ -196,7 +196,7 @@ final class QueryParser {
                 start, isDistinct, distinctOn, items, from, where, groups, hasDistinctSets, having, windows);
     }
 
-    private Query.Item item() {
+    Query.Item item() {
         if (in.is("*")) {
             return new Query.Item(new Expr.Star(in.take().at(), List.of()), null);
         }

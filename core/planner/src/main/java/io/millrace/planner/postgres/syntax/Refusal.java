@@ -12,11 +12,16 @@ public final class Refusal extends RuntimeException {
     private @Nullable Missing missing;
     private boolean isUnsupported;
 
-    /** What a name was expected to be. Clients know these errors by codes of their own. */
+    /** What the statement lacks, such as the table for a name. Clients know these errors by codes of their own. */
     public enum Missing {
         TABLE,
         COLUMN,
-        FUNCTION
+        FUNCTION,
+        /** The form of a function or an operator for the types of its arguments. */
+        OVERLOAD,
+        CAST,
+        /** The column for a value, or the reverse. */
+        COUNTERPART
     }
 
     Refusal(Span at, String reason, @Nullable String hint) {
@@ -38,7 +43,7 @@ public final class Refusal extends RuntimeException {
         return this;
     }
 
-    /** Null unless it is about an unknown name. */
+    /** Null if clients have no code for it. */
     public @Nullable Missing missing() {
         return missing;
     }

@@ -106,8 +106,37 @@ final class SourceParser {
         var unused = in.accept("*"); // with the tables that inherit from it, as by default
         Expr asOf = optionalAsOf();
         Source.Alias alias = alias();
-        in.refuse("tablesample", "TABLESAMPLE", null);
-        return new Source.Table(at, path, asOf == null ? optionalAsOf() : asOf, alias);
+        return in.is("tablesample")
+                ? sampled(new Source.Table(at, path, asOf, Source.Alias.NONE), alias)
+                : new Source.Table(at, path, asOf == null ? optionalAsOf() : asOf, alias);
+    }
+
+    /** Both methods choose each row by itself. */
+    private Source sampled(Source.Table table, Source.Alias alias) {
+        Span at = in.take().at();
+        if (!in.accept("system") && !in.accept("bernoulli")) {
+            throw in.unexpected("SYSTEM or BERNOULLI");
+        }
+        Expr percent = in.inParentheses(expressions::expression);
+        in.refuse("repeatable", "REPEATABLE", "Filter by a hash of the key instead.");
+        Expr drawn = expressions.operator(at, "*", expressions.call(at, "random"), new Expr.Literal(at, "100", false));
+        List<Query.Item> all = List.of(new Query.Item(new Expr.Star(at, List.of()), null));
+        Query rows = new Query.Select(
+                at,
+                false,
+                List.of(),
+                all,
+                List.of(table),
+                expressions.operator(at, "<", drawn, percent),
+                List.of(),
+                false,
+                null,
+                Map.of());
+        return new Source.Derived(
+                table.at(),
+                rows,
+                false,
+                alias.name() == null ? new Source.Alias(table.path().getLast(), List.of(), List.of()) : alias);
     }
 
     /** If a call is next whose first argument is a name: how far ahead the token after that name is. */

@@ -4,6 +4,7 @@ import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.postgres.ConversionKernels;
+import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -123,21 +124,32 @@ public final class Casts {
     public Value implicit(Value value, Kind kind) {
         if (!value.kind().convertsTo(kind)) {
             throw new Invalid(
-                    "A value of type " + kind.displayName + " is expected, but this is of type " + value.type(),
-                    "Add a cast.");
+                            "A value of type " + kind.displayName + " is expected, but this is of type " + value.type(),
+                            "Add a cast.")
+                    .lacking(Refusal.Missing.CAST);
         }
         return to(value, kind);
+    }
+
+    public static boolean isAssignable(Type from, Type to) {
+        return from.convertsTo(to)
+                || to.convertsTo(from)
+                || to.kind().isString()
+                || (from.kind().isJson() && to.kind().isJson());
+    }
+
+    /** Clients get a struct or a map as JSON, so a read can use it as that. Any other value stays. */
+    Value asClientsGetIt(Value value) {
+        boolean isNested = value.kind() == Kind.MAP
+                || (value.kind() == Kind.STRUCT && !value.type().isRecord());
+        return isRead && isNested ? kernel("textValue", Type.of(Kind.JSON), value.castTo(Type.TEXT)) : value;
     }
 
     /** For a column of that type. */
     public Value assigned(Value value, Type type) {
         Kind from = value.kind();
         Kind to = type.kind();
-        boolean isAllowed = value.type().convertsTo(type)
-                || type.convertsTo(value.type())
-                || to.isString()
-                || (from.isJson() && to.isJson());
-        if (!isAllowed) {
+        if (!isAssignable(value.type(), type)) {
             throw new Invalid(
                     "A value of type " + type + " is expected, but this is of type " + value.type(), "Add a cast.");
         }
@@ -215,6 +227,9 @@ public final class Casts {
                     : converted(value, type);
         } else if (value.kind() == type.kind() && value.type().convertsTo(type)) {
             return value;
+        } else if ((type.kind().isJson() || type.kind() == Kind.TEXT)
+                && !asClientsGetIt(value).equals(value)) {
+            return to(asClientsGetIt(value), type);
         } else if (value.kind() == Kind.UNKNOWN || value.kind() == Kind.TEXT) {
             return parsed(value.kind() == Kind.UNKNOWN ? asText(value) : value, type);
         } else if (type.kind().isString() || value.kind().isString()) {

@@ -2,6 +2,7 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.planner.postgres.syntax.Refusal;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,7 @@ public final class Functions {
             width_bucket(float8, float8, float8, int4) int4 = floatBucket
             width_bucket(numeric, numeric, numeric, int4) int4 = numericBucket
             width_bucket(float8, float8[]) int4 = arrayBucket
+            pg_size_pretty(numeric) text = sizePretty
             to_hex(int4) text = toHex($0, 32)
             to_hex(int8) text = toHex($0, 64)
             to_char(numeric, text) text = numberToChar(?0, $1)
@@ -87,7 +89,6 @@ public final class Functions {
             ascii(text) int4
             chr(int4) text
             quote_ident(text) text
-            quote_literal(text) text
             string_to_array(text, text) text[] = stringToArray($0, $1, null)
             string_to_array(text, text, text) text[]
             similar_to_escape(text, text) text = similarPattern
@@ -284,6 +285,12 @@ public final class Functions {
         add("char_length(text)", (casts, a) -> call(casts, "length", a));
         add("octet_length(text)", (casts, a) -> kernel("byteCount", Type.INT4, utf8(a.get(0))));
         add("octet_length(bpchar)", (casts, a) -> kernel("byteCount", Type.INT4, utf8(a.get(0))));
+        for (String type : List.of("text", "bytea")) {
+            add(
+                    "bit_length(" + type + ")",
+                    (casts, a) ->
+                            Arithmetic.binary(casts, "*", call(casts, "octet_length", a), Literals.integer(Byte.SIZE)));
+        }
         add("md5(text)", (casts, a) -> kernel("md5", Type.TEXT, utf8(a.get(0))));
         add(
                 "overlay(text, text, int4)",
@@ -305,6 +312,15 @@ public final class Functions {
         add(
                 "proctime()",
                 (casts, a) -> BuiltIns.strict("PROCTIME", instant).from(Value.Origin.PROCESSING_TIME, List.of()));
+        add("make_time(int4, int4, float8)", (casts, a) -> {
+            Value one = Literals.integer(1);
+            return casts.to(
+                    call(
+                            casts,
+                            "make_timestamp",
+                            List.of(Literals.integer(1970), one, one, a.get(0), a.get(1), a.get(2))),
+                    Kind.TIME);
+        });
         add("age(timestamptz, timestamptz)", (casts, a) -> TimeOperators.age(casts, a.get(0), a.get(1)));
         add(
                 "to_date(text, text)",
@@ -451,14 +467,15 @@ public final class Functions {
 
     public static Invalid noSuchForm(String name, List<Value> arguments, List<Overload> overloads) {
         return new Invalid(
-                "Function " + name + "("
-                        + FlinkText.list(
-                                arguments.stream().map(each -> each.type().toString()))
-                        + ") does not exist, or is not supported",
-                overloads.isEmpty()
-                        ? null
-                        : "Cast the arguments for one of: "
-                                + FlinkText.list(overloads.stream().map(Overload::toString)) + ".");
+                        "Function " + name + "("
+                                + FlinkText.list(arguments.stream()
+                                        .map(each -> each.type().toString()))
+                                + ") does not exist, or is not supported",
+                        overloads.isEmpty()
+                                ? null
+                                : "Cast the arguments for one of: "
+                                        + FlinkText.list(overloads.stream().map(Overload::toString)) + ".")
+                .lacking(Refusal.Missing.OVERLOAD);
     }
 
     static Value operator(Casts casts, String symbol, List<Value> operands) {
@@ -467,8 +484,10 @@ public final class Functions {
                 && !(symbol.contains("~") && operands.size() > 1);
         return Overload.call(isAmbiguous ? List.of() : overloads(symbol), casts, operands)
                 .orElseThrow(() -> new Invalid(
-                        "The operator " + left + symbol + " "
-                                + operands.get(operands.size() - 1).type() + " does not exist, or is not supported",
-                        "Cast the operands to the types that you mean."));
+                                "The operator " + left + symbol + " "
+                                        + operands.get(operands.size() - 1).type()
+                                        + " does not exist, or is not supported",
+                                "Cast the operands to the types that you mean.")
+                        .lacking(Refusal.Missing.OVERLOAD));
     }
 }

@@ -46,6 +46,8 @@ public final class GenericFunctions {
         for (Kind kind : List.of(Kind.DATE, Kind.INT2, Kind.INT4, Kind.INT8, Kind.FLOAT4, Kind.FLOAT8, Kind.TEXT)) {
             add(kind.code(), 1, 1, a -> casts.to(a.get(0), kind));
         }
+        add("quote_literal", 1, 1, a -> kernel("quoteLiteral", Type.TEXT, casts.to(a.get(0), Kind.TEXT)));
+        add("quote_nullable", 1, 1, a -> coalesce(List.of(call("quote_literal", a), Literals.text("NULL"))));
         add("pg_typeof", 1, 1, a -> Literals.text(typeName(a.get(0).type())));
         add("enum_range", 1, 1, this::enumRange);
         add("row_to_json", 1, 1, a -> a.get(0)); // RowValues has converted the argument
@@ -63,6 +65,18 @@ public final class GenericFunctions {
         add("cardinality", 1, 1, a -> kernel("cardinality", Type.INT4, Operators.array(Matrices.flattened(a.get(0)))));
         add("array_length", 2, 2, a -> extent("arrayLength", a));
         add("array_upper", 2, 2, a -> extent("arrayUpper", a));
+        add(
+                "array_lower",
+                2,
+                2,
+                a -> BuiltIns.onlyIf(BuiltIns.test("IS NOT NULL", extent("arrayLength", a)), Literals.integer(1)));
+        add(
+                "array_ndims",
+                1,
+                1,
+                a -> BuiltIns.onlyIf(
+                        BuiltIns.test("IS NOT NULL", extent("arrayLength", List.of(a.get(0), Literals.integer(1)))),
+                        Literals.integer(Matrices.isMatrix(a.get(0)) ? 2 : 1)));
         add(
                 "intset",
                 1,

@@ -14,6 +14,7 @@ public final class Invalid extends RuntimeException {
 
     private final @Nullable String hint;
     private boolean isUnsupported;
+    private Refusal.@Nullable Missing missing;
 
     public Invalid(String reason, @Nullable String hint) {
         super(reason);
@@ -26,13 +27,18 @@ public final class Invalid extends RuntimeException {
         return invalid;
     }
 
+    public Invalid lacking(Refusal.Missing what) {
+        missing = what;
+        return this;
+    }
+
     /** Runs a step, and gives its errors a place. Those include the errors of kernels that compute constants. */
     public static <T> T at(Span place, Supplier<T> step) {
         try {
             return step.get();
         } catch (Invalid e) {
             Refusal refusal = place.error(String.valueOf(e.getMessage()), e.hint);
-            throw e.isUnsupported ? refusal.asUnsupported() : refusal;
+            throw e.isUnsupported ? refusal.asUnsupported() : e.missing == null ? refusal : refusal.lacking(e.missing);
         } catch (PlanningException e) {
             throw place.error(String.valueOf(e.getMessage()), e.hint());
         } catch (ArithmeticException | IllegalArgumentException | DateTimeException e) {

@@ -14,6 +14,7 @@ import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.postgres.Kernel;
+import io.millrace.planner.postgres.syntax.Refusal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -67,7 +68,10 @@ public final class Operators {
                                                         .getChildren()
                                                         .size()),
                                                 i -> BuiltIns.field(left, i))
-                                        : List.of(casts.resolved(left)),
+                                        : List.of(casts.resolved(
+                                                left.origin() == Value.Origin.PARAMETER // the test gives it no type
+                                                        ? left.from(Value.Origin.OTHER, List.of())
+                                                        : left)),
                                 part -> BuiltIns.test(symbol.toUpperCase(Locale.ROOT), part)));
             case "is true", "is false" ->
                 BuiltIns.test(symbol.toUpperCase(Locale.ROOT), casts.implicit(left, Kind.BOOL));
@@ -119,7 +123,7 @@ public final class Operators {
                     left.kind() == Kind.CITEXT && !symbol.endsWith("*") ? symbol + "*" : symbol,
                     List.of(matched(left), right));
         } else if (JSON_ACCESS.contains(symbol)) {
-            return jsonAccess(symbol, left, right);
+            return jsonAccess(symbol, casts.asClientsGetIt(left), right);
         } else if (symbol.equals("||")) {
             result = hasArray ? arrayConcat(left, right) : concat(left, right);
         } else if (hasArray
@@ -247,8 +251,9 @@ public final class Operators {
             return List.of(swapped.get(1), swapped.get(0));
         } else if (!left.type().convertsTo(right.type()) && !right.type().convertsTo(left.type())) {
             throw new Invalid(
-                    "A value of type " + left.type() + " cannot be compared with one of type " + right.type(),
-                    "Cast one of them.");
+                            "A value of type " + left.type() + " cannot be compared with one of type " + right.type(),
+                            "Cast one of them.")
+                    .lacking(Refusal.Missing.OVERLOAD);
         }
         List<Value> operands = Arithmetic.operands(casts, left, right);
         return operands.get(0).kind() == Kind.NUMERIC ? casts.inCommonType(operands) : operands;

@@ -2,5 +2,3 @@
 dialect: postgres
 # Clients get jsonb, uuid and the other types of PostgreSQL as what they are, and not as text.
 client-types: postgres
-# A query that this dialect lacks is an error, and does not run in DuckDB's dialect instead.
-strict-dialect: true
