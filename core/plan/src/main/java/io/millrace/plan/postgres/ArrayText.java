@@ -9,14 +9,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The text of an array of one dimension, such as <code>{1,NULL,"a b"}</code>. */
-final class ArrayText {
+public final class ArrayText {
     private static final Pattern ELEMENT = Pattern.compile(
             "\\s*+(?:\"((?:[^\"\\\\]++|\\\\.)*+)\"\\s*+|((?:[^\"\\\\{},]++|\\\\.)++))(,|}$)", Pattern.DOTALL);
     private static final Pattern NEEDS_QUOTES = Pattern.compile("[\\s\"\\\\{},]|\\A(?i:null|)\\z");
 
     private ArrayText() {}
 
-    static List<@Nullable Object> parse(String text, Function<String, Object> parser) {
+    /** @throws IllegalArgumentException if it is malformed */
+    public static List<@Nullable Object> parse(String text, Function<String, Object> parser) {
         String array = text.strip();
         List<@Nullable Object> elements = new ArrayList<>();
         if (array.matches("\\{\\s*}")) {
@@ -38,7 +39,7 @@ final class ArrayText {
         return elements;
     }
 
-    static String print(List<?> elements, Function<Object, String> printer) {
+    public static String print(List<?> elements, Function<Object, String> printer) {
         StringJoiner text = new StringJoiner(",", "{", "}");
         for (Object element : elements) {
             String written = element == null ? "NULL" : printer.apply(element);

@@ -1,7 +1,6 @@
 package io.millrace.sql.duck;
 
 import io.millrace.sql.text.Token;
-import io.millrace.sql.type.ArrayText;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.TextValues;
 import java.time.ZoneOffset;
@@ -86,9 +85,10 @@ final class Casts {
 
     /** The elements of an array in its text format, as literals with commas between them. */
     static String elements(Token array, String type) {
-        return ArrayText.read(array.text()).stream()
-                .map(element -> element == null ? "NULL" : literal(element, type))
-                .collect(Collectors.joining(", "));
+        return ((List<?>) TextValues.read(array.text(), BaseType.TEXT.single().array(), ZoneOffset.UTC))
+                .stream()
+                        .map(element -> element == null ? "NULL" : literal((String) element, type))
+                        .collect(Collectors.joining(", "));
     }
 
     private static String literal(String text, String type) {

@@ -1,14 +1,17 @@
 package io.millrace.sql.duck;
 
-import io.millrace.sql.type.ArrayText;
+import io.millrace.plan.postgres.ArrayText;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextValues;
 import java.io.ByteArrayOutputStream;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the text that DuckDB makes of a value into the text that PostgreSQL makes of it. */
 final class TextForms {
@@ -40,14 +43,14 @@ final class TextForms {
     }
 
     private static String array(String elementType, String list) {
-        StringBuilder array = new StringBuilder("{");
+        List<@Nullable String> array = new ArrayList<>();
         for (Matcher element = ELEMENT.matcher(list).region(1, list.length() - 1); element.find(); ) {
             String bare = element.group(2);
             String text = bare == null ? ESCAPE.matcher(element.group(1)).replaceAll("$1") : bare;
-            array.append(array.length() > 1 ? "," : "");
-            array.append(ArrayText.writeElement("NULL".equals(bare) ? null : of(elementType, text)));
+
+            array.add("NULL".equals(bare) ? null : of(elementType, text));
         }
-        return array.append("}").toString();
+        return ArrayText.print(array, Object::toString);
     }
 
     private static String floating(String text) {

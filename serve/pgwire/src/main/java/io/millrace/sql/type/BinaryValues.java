@@ -93,7 +93,7 @@ public final class BinaryValues {
     }
 
     private static long days(LocalDate date) {
-        return switch (TimeText.infinity(date.getYear())) {
+        return switch (TextValues.infinity(date.getYear())) {
             case 1 -> Integer.MAX_VALUE;
             case -1 -> Integer.MIN_VALUE;
             default -> date.toEpochDay() - ORIGIN.toLocalDate().toEpochDay();
@@ -101,7 +101,7 @@ public final class BinaryValues {
     }
 
     private static long micros(OffsetDateTime moment) {
-        return switch (TimeText.infinity(moment.getYear())) {
+        return switch (TextValues.infinity(moment.getYear())) {
             case 1 -> Long.MAX_VALUE;
             case -1 -> Long.MIN_VALUE;
             default ->

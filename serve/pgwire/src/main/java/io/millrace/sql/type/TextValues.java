@@ -1,5 +1,9 @@
 package io.millrace.sql.type;
 
+import io.millrace.data.InfiniteTime;
+import io.millrace.plan.postgres.ArrayText;
+import io.millrace.plan.postgres.DateKernels;
+import io.millrace.plan.postgres.TimeText;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.ByteArrayOutputStream;
@@ -7,7 +11,16 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +29,10 @@ import java.util.Set;
 /** Values in PostgreSQL's text format. */
 public final class TextValues {
     private static final int MAX_DIGITS = 1_000;
+
+    /** DuckDB's infinite values arrive as its first and last days. */
+    private static final int INFINITE_YEAR = 290_000;
+
     private static final Set<String> TRUE = Set.of("t", "true", "y", "yes", "on", "1");
     private static final Set<String> FALSE = Set.of("f", "false", "n", "no", "off", "0");
 
@@ -24,19 +41,66 @@ public final class TextValues {
     /** @param zone in which a moment is shown */
     public static String write(Object value, SqlType type, ZoneId zone) {
         if (type.isArray()) {
-            return ArrayText.write(((List<?>) value)
-                    .stream()
-                            .map(element -> element == null ? null : write(element, type.element(), zone))
-                            .toList());
+            return ArrayText.print((List<?>) value, element -> write(element, type.element(), zone));
         }
         return switch (type.base()) {
             case BOOL -> (Boolean) value ? "t" : "f";
             case BYTEA -> "\\x" + HexFormat.of().formatHex((byte[]) value);
             case FLOAT4, FLOAT8 -> floating((Number) value);
             case NUMERIC -> value instanceof BigDecimal decimal ? decimal.toPlainString() : value.toString();
-            case DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> TimeText.write(value, zone);
+            case DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> writeTime(value, zone);
             default -> value.toString();
         };
+    }
+
+    private static String writeTime(Object value, ZoneId zone) {
+        return switch (value) {
+            case LocalTime time -> TimeText.time(time.getLong(ChronoField.MICRO_OF_DAY));
+            case LocalDate date -> writeDate(date, "");
+            case LocalDateTime local -> writeDate(local.toLocalDate(), " " + writeTime(local.toLocalTime(), zone));
+            default -> {
+                ZonedDateTime moment = ((OffsetDateTime) value).atZoneSameInstant(zone);
+                yield writeDate(
+                        moment.toLocalDate(),
+                        " " + writeTime(moment.toLocalTime(), zone)
+                                + TimeText.offset(moment.getOffset().getTotalSeconds() * 1_000_000L, false));
+            }
+        };
+    }
+
+    private static String writeDate(LocalDate date, String rest) {
+        return infinity(date.getYear()) == 0
+                ? TimeText.date(date, rest)
+                : date.getYear() > 0 ? "infinity" : "-infinity";
+    }
+
+    /** 1 for infinity, -1 for its opposite, else 0. */
+    static int infinity(int year) {
+        return Integer.signum(InfiniteTime.ofYear(year) != null ? year : year / INFINITE_YEAR);
+    }
+
+    private static Object readTime(String text, BaseType type, ZoneId zone) {
+        if (type == BaseType.TIME) {
+            return LocalTime.ofNanoOfDay(TimeText.parseTimeInMicros(text) * 1000);
+        }
+        InfiniteTime infinite = InfiniteTime.parse(text);
+        TimeText.Parts parts =
+                infinite == null ? TimeText.parts(text) : new TimeText.Parts(infinite.date(), 0, 0L, null);
+        LocalDateTime local = parts.date().atStartOfDay().plus(parts.time(), ChronoUnit.MICROS);
+        Long offset = parts.offset();
+        String name = parts.zone();
+        if (type != BaseType.TIMESTAMPTZ) {
+            return type == BaseType.DATE ? parts.date() : local;
+        } else if (offset != null) {
+            return local.atOffset(ZoneOffset.ofTotalSeconds((int) (offset / 1_000_000)));
+        } else if (name != null) {
+            return name.equals("Z")
+                    ? local.atOffset(ZoneOffset.UTC)
+                    : Instant.EPOCH
+                            .plus(DateKernels.toInstant(parts.local(), name), ChronoUnit.MICROS)
+                            .atOffset(ZoneOffset.UTC);
+        }
+        return local.atZone(zone).withLaterOffsetAtOverlap().toOffsetDateTime(); // as in PostgreSQL
     }
 
     private static String floating(Number value) {
@@ -57,9 +121,13 @@ public final class TextValues {
     /** @param zone of a moment that names none */
     public static Object read(String text, SqlType type, ZoneId zone) {
         if (type.isArray()) {
-            return ArrayText.read(text).stream()
-                    .map(element -> element == null ? null : read(element, type.element(), zone))
-                    .toList();
+            try {
+                return ArrayText.parse(text, element -> read(element, type.element(), zone));
+            } catch (IllegalArgumentException e) {
+                throw text.matches("(?s)\\s*\\{\\s*\\{.*")
+                        ? new SqlFailure(SqlState.NOT_SUPPORTED, "arrays have one dimension only")
+                        : invalid("array", text);
+            }
         }
         try {
             return switch (type.base()) {
@@ -71,7 +139,7 @@ public final class TextValues {
                 case FLOAT8 -> finite(Double.valueOf(floating(text.strip())), text, type);
                 case NUMERIC -> decimal(text.strip(), type);
                 case BYTEA -> text.startsWith("\\x") ? HexFormat.of().parseHex(text.substring(2)) : unescaped(text);
-                case DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> TimeText.read(text.strip(), type.base(), zone);
+                case DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> readTime(text, type.base(), zone);
                 default -> text;
             };
         } catch (IllegalArgumentException | DateTimeException e) {
