@@ -71,7 +71,7 @@ record FileColumns(int first, List<Key> keys, int[] partitions) {
             if (key == Key.MODIFICATION_TIME && !isTime) {
                 throw new NotNativeException(
                         "metadata 'file.modification-time' as another type than TIMESTAMP_LTZ",
-                        "Declare it as TIMESTAMP_LTZ(3), and cast it in a query.");
+                        "Declare it as timestamptz(3), or TIMESTAMP_LTZ(3) in Flink's dialect, and cast it in a query.");
             }
             keys.add(key);
         }

@@ -121,7 +121,7 @@ record FolderColumns(SourceRequest request, Path root, String nullName) {
             throw new MillraceException(
                             ErrorCode.DATA,
                             "the name of a folder does not fit its column: " + e.getMessage(),
-                            "Declare the column as STRING, or rename the folder.",
+                            "Declare the column as text (STRING in Flink's dialect), or rename the folder.",
                             e)
                     .with("path", file);
         }

@@ -97,7 +97,7 @@ enum ReadableMetadata implements EventMetadata {
             if (key.startsWith("value.")) {
                 throw new NotNativeException(
                         "metadata '" + key + "' of table " + options.table().name(),
-                        "Read the topic with the format 'json', and declare the event's own fields, such as source ROW<ts_ms BIGINT>.");
+                        "Read the topic with the format 'json', and declare the event's own fields, such as source struct<ts_ms bigint> (ROW in Flink's dialect).");
             }
             found.add(Arrays.stream(values())
                     .filter(metadata -> metadata.key.equals(key))

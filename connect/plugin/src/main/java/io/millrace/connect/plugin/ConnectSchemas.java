@@ -55,7 +55,7 @@ final class ConnectSchemas {
             default ->
                 throw options.wrong(
                         "Kafka Connect has no type for column '" + column + "', which is " + type,
-                        "Cast it, for example to STRING.");
+                        "Cast it, for example to text (STRING in Flink's dialect).");
         };
         return type.isNullable() ? builder.optional() : builder;
     }

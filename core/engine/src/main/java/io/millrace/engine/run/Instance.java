@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Instance implements OperatorContext, Output {
     private static final String HINT =
-            "Guard the expression in the SQL (CASE, TRY_CAST, a WHERE), or run with --debug for the stack trace.";
+            "Guard the expression in the SQL (CASE, NULLIF, a WHERE), or run with --debug for the stack trace.";
 
     private final Graph graph;
     private final GraphNode node;

@@ -107,9 +107,7 @@ record RowStream(Draft operator, List<Column> columns, StreamTraits traits) {
                     clause,
                     column.name(),
                     "Column '" + column.name() + "' has no watermark here, and " + reader + " needs one",
-                    "Declare it among the columns of the table: WATERMARK FOR `" + column.name() + "` AS `"
-                            + column.name()
-                            + "` - INTERVAL '5' SECOND, if rows come up to 5 seconds late. Expressions, joins and GROUP BY in between do not pass it on.");
+                    "Declare it among the columns of the table, as in WATERMARK FOR ts AS ts - INTERVAL '5' SECOND, if rows come up to 5 seconds late. Expressions, joins and GROUP BY in between do not pass it on.");
         }
     }
 }

@@ -80,7 +80,7 @@ abstract class JsonWriter {
                 "format 'json' cannot encode " + map.asSummaryString() + ": the keys of an object must be strings",
                 map instanceof MultisetType
                         ? "Collect strings, as in COLLECT(CAST(x AS STRING)), or use ARRAY_AGG."
-                        : "Declare the keys as STRING.",
+                        : "Declare the keys as text (STRING in Flink's dialect).",
                 null);
     }
 }
