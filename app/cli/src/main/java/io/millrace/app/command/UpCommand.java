@@ -227,7 +227,9 @@ final class UpCommand implements Callable<Integer> {
     /** A start also uses the state store, and the current folder if the project's is read-only. */
     private void findAllData() {
         Path marks = FolderClaim.marks(folder);
-        boolean isElsewhere = log.given().isPresent() && !Files.isWritable(Files.exists(marks) ? marks : folder);
+        boolean isWritable =
+                Files.exists(marks) ? Files.isDirectory(marks) && Files.isWritable(marks) : Files.isWritable(folder);
+        boolean isElsewhere = log.given().isPresent() && !isWritable;
         int local = layout(isElsewhere ? FolderClaim.marks(Path.of("")) : existingData())
                 .storedFormat();
         upgrade = new ProjectUpgrade(folder, Math.min(local, backup.storedFormat(folder)), dialect);

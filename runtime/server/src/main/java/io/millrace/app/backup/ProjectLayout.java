@@ -70,9 +70,10 @@ public record ProjectLayout(Path folder, @Nullable Path data, Path secure) {
         if (hasData() || Files.exists(format().file())) {
             return format().read();
         }
+        Path deployed = marks().resolve("deployed");
         try {
-            boolean hasJobs = Storage.list(marks().resolve("deployed")).keySet().stream()
-                    .anyMatch(name -> name.endsWith(".json"));
+            boolean hasJobs = Files.isDirectory(deployed)
+                    && Storage.list(deployed).keySet().stream().anyMatch(name -> name.endsWith(".json"));
             return new ProjectLayout(folder, null, secure).format().read(hasJobs);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
