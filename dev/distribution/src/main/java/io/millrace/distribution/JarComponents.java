@@ -19,7 +19,7 @@ import java.util.zip.ZipFile;
 
 /**
  * Describes the jars of a package. The CycloneDX plugin describes all dependencies of the program, including the optional ones
- * that no package has, so its output is matched against the files that are really shipped.
+ * that a package lacks, so its output is matched against the files that are really shipped.
  */
 final class JarComponents {
     private static final String OUR_GROUP = "io.millrace";

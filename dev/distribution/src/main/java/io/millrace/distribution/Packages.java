@@ -2,6 +2,7 @@ package io.millrace.distribution;
 
 import io.millrace.base.FileTrees;
 import io.millrace.base.Json;
+import io.millrace.connect.OptionalLibrary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -41,21 +42,27 @@ public final class Packages {
         FileTrees.delete(lib);
         deleteEarlierPackages();
         Path app = root.resolve("app/target");
-        ProgramLibraries.prepare(app.resolve("lib"), DependencyGraph.read(app.resolve("dependencies.json")), lib);
+        List<OptionalLibrary> optional = ProgramLibraries.prepare(
+                app.resolve("lib"), DependencyGraph.read(app.resolve("dependencies.json")), lib);
         List<PackedFile> program = program(lib);
-        List<Component> jars = jarComponents(app, flinkVersion).of(program);
+        // Only the portable archive leaves DuckDB to `millrace install`.
+        List<PackedFile> sql = ProgramLibraries.installed("sql", app.resolve("lib"), optional);
+        List<PackedFile> withSql = concat(program, sql);
+        JarComponents described = jarComponents(app, flinkVersion);
+        List<Component> jars = described.of(program);
+        List<Component> jarsWithSql = concat(jars, described.of(sql));
         RuntimeImage runtime = linking.join();
         List<PackedFile> java = runtime.files();
-        List<Component> jarsAndJava = concat(jars, List.of(SystemComponents.javaRuntime(runtime)));
+        List<Component> jarsAndJava = concat(jarsWithSql, List.of(SystemComponents.javaRuntime(runtime)));
 
         String name = "millrace-" + version;
         List<Making<Path>> packages = new ArrayList<>(List.of(
                 () -> archive(program, jars, name, name + ".tar.gz"),
                 () -> archive(
-                        concat(program, java), jarsAndJava, name, name + "-" + RuntimeImage.platform() + ".tar.gz"),
-                () -> debianPackage(program, jars)));
+                        concat(withSql, java), jarsAndJava, name, name + "-" + RuntimeImage.platform() + ".tar.gz"),
+                () -> debianPackage(withSql, jarsWithSql)));
         if (RuntimeImage.platform().startsWith("linux")) { // it takes the C library of this machine
-            packages.add(() -> image(program, jarsAndJava, runtime));
+            packages.add(() -> image(withSql, jarsAndJava, runtime));
         }
         packages.parallelStream().map(Packages::unchecked).forEachOrdered(Packages::say);
     }

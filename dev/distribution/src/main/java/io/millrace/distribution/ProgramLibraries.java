@@ -35,8 +35,9 @@ final class ProgramLibraries {
     /**
      * @param all a folder with the jars of the whole program
      * @param folder is filled
+     * @return those that it has left out
      */
-    static void prepare(Path all, DependencyGraph graph, Path folder) throws IOException {
+    static List<OptionalLibrary> prepare(Path all, DependencyGraph graph, Path folder) throws IOException {
         List<OptionalLibrary> optional = optional(all, graph.ofOptionalConnectors());
         Set<String> left = optional.stream().map(OptionalLibrary::fileName).collect(Collectors.toSet());
         Files.createDirectories(folder);
@@ -50,6 +51,16 @@ final class ProgramLibraries {
         Path list = folder.resolve(Path.of(OptionalLibraries.LIST).getFileName());
         Files.write(list, optional.stream().map(OptionalLibrary::toString).toList());
         writeClassPath(left, folder.resolve(CLASS_PATH_JAR));
+        return optional;
+    }
+
+    /** The jars of one connector, where {@code millrace install} would put them.  */
+    static List<PackedFile> installed(String connector, Path all, List<OptionalLibrary> optional) {
+        return optional.stream()
+                .filter(library -> library.connector().equals(connector))
+                .map(library -> new PackedFile(
+                        OptionalLibraries.FOLDER + "/" + library.fileName(), all.resolve(library.fileName())))
+                .toList();
     }
 
     private static List<OptionalLibrary> optional(Path all, Map<String, Set<String>> byConnector) throws IOException {

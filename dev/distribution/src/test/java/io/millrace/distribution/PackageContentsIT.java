@@ -92,6 +92,9 @@ class PackageContentsIT {
             }
         }
         assertThat(describedJars).isEqualTo(jars);
+        assertThat(jars.keySet().stream().anyMatch(name -> name.startsWith("app/lib/optional/duckdb_jdbc")))
+                .as("DuckDB")
+                .isEqualTo(names.contains("runtime/bin/java") || file.toString().endsWith(".deb"));
         assertThat(others.contains("openjdk")).isEqualTo(names.contains("runtime/bin/java"));
         assertThat(names.contains("runtime/bin/javac"))
                 .as("the compiler for functions")
