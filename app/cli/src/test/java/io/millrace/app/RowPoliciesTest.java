@@ -83,6 +83,21 @@ class RowPoliciesTest {
     }
 
     @Test
+    void aFileCanAlterAPolicy() throws IOException {
+        String altered = POLICY
+                + " ALTER POLICY own ON orders TO authenticated USING (id < 2); ALTER POLICY own ON orders RENAME TO few;";
+        assertThat(read(altered, null).inForce().byTable().get("shop.orders"))
+                .extracting(policy ->
+                        policy.name() + policy.roles() + policy.condition().using())
+                .containsExactly("few[authenticated]id < 2");
+        ProjectPolicies misspelled = read(POLICY + " ALTER POLICY onw ON orders USING (false);", null);
+        assertThat(misspelled.inForce().byTable().get("shop.orders")).isEmpty();
+        assertThat(misspelled.errors()).hasSize(1);
+        Files.writeString(folder.resolve("stricter.sql"), "ALTER POLICY own ON shop.orders USING (false) '");
+        assertThat(read(POLICY, null).inForce().byTable().get("shop.orders")).isEmpty();
+    }
+
+    @Test
     void aPolicyInAFileWithAnUpperCaseEndingClosesItsTable() throws IOException {
         Files.writeString(folder.resolve("dump.SQL"), "not Millrace's");
         Files.writeString(folder.resolve("own.SQL"), POLICY);
@@ -224,7 +239,15 @@ class RowPoliciesTest {
                 .contains("infinite recursion");
         assertThat(db.run("CREATE POLICY p ON orders USING (id = 'a')")).contains("is not valid");
         assertThat(db.run("ALTER TABLE orders RENAME TO sales")).contains("row-level security");
-        assertThat(db.run("DROP POLICY small ON orders")).isEqualTo("0");
+        assertThat(db.run("ALTER POLICY small ON orders USING (id = 'a')")).contains("is not valid");
+        assertThat(db.run("ALTER POLICY nothing ON orders USING (true)")).contains("does not exist");
+        assertThat(db.run("ALTER POLICY small ON orders RENAME TO own")).contains("already exists");
+        assertThat(db.run("ALTER POLICY small ON orders USING (false) ;; ALTER POLICY small ON orders RENAME TO tiny"))
+                .isEqualTo("0 0");
+        assertThat(up.text(rows)).doesNotContain("ann");
+        assertThat(db.run("SELECT policyname, permissive, qual FROM pg_policies WHERE policyname <> 'own'"))
+                .isEqualTo("[tiny|RESTRICTIVE|false]");
+        assertThat(db.run("DROP POLICY tiny ON orders")).isEqualTo("0");
         assertThat(up.text(rows)).contains("ann");
         assertThat(db.run("ALTER TABLE orders RENAME customer TO client")).isEqualTo("0");
         RunningFolder.until("the policy is reported", () -> up.text("/health").contains("policy not valid"));

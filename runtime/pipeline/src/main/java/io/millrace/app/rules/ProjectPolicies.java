@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProjectPolicies {
     private static final String TABLE = "(?:[\"\\w-]++\\s*+\\.\\s*+)?[\"`]?([\\p{L}\\w.-]++)[\"`]?";
     private static final List<Pattern> TRACES = Stream.of(
-                    "CREATE\\s+POLICY\\s+(?:\"[^\"]*+\"|\\S+)?\\s*\\bON\\s+" + TABLE,
+                    "(?:CREATE|ALTER)\\s+POLICY\\s+(?:\"[^\"]*+\"|\\S+)?\\s*\\bON\\s+" + TABLE,
                     "ON\\s+" + TABLE + "\\s+(?:FOR\\s+SELECT|AS\\s+RESTRICTIVE|(?:TO\\s+\\w+\\s+)?USING\\s*\\()",
                     "TABLE\\s+(?:ONLY\\s+)?" + TABLE + "\\s+(?:ENABLE|FORCE)\\s+ROW")
             .map(trace -> Pattern.compile("(?i)\\b" + trace))
@@ -59,6 +59,10 @@ public final class ProjectPolicies {
     private final ProjectPrivileges privileges;
     private final Map<String, String> topicsByTable = new HashMap<>();
     private final List<Declared> declared = new ArrayList<>();
+
+    /** The same with each {@code ALTER POLICY} merged into the policy that it changes. */
+    private final List<Declared> merged = new ArrayList<>();
+
     private final List<Declared> removals = new ArrayList<>();
     private final Map<String, String> definitions = new ConcurrentHashMap<>();
     private final Set<String> closed = new TreeSet<>();
@@ -67,11 +71,17 @@ public final class ProjectPolicies {
     /** A statement about row-level security, with the project's name for its table. */
     public record Declared(
             ProjectFile file, SqlStatement statement, PolicyStatement parsed, String table, SearchPath path) {
-        Stream<RowPolicy> policy() {
+        public Stream<RowPolicy> policy() {
             String zone = file.optionAt(statement, ViewSettings.ZONE)
                     .filter(name -> !name.equals("default"))
                     .orElse(null);
             return Stream.<RowPolicy>ofNullable(parsed.policy()).map(written -> written.in(path, zone));
+        }
+
+        /** A condition has the search path and the time zone of the statement that it comes from. */
+        Declared changedBy(Declared alter, PolicyStatement.Change change) {
+            Declared origin = change.using() == null ? this : alter;
+            return new Declared(origin.file, origin.statement, parsed.changedBy(change), table, origin.path);
         }
 
         public SqlError error(String reason, String hint) {
@@ -94,6 +104,29 @@ public final class ProjectPolicies {
         Migrations migrations = new Migrations(catalog);
         for (ProjectFile file : catalog.files()) {
             read(file, textOf(folder, file), migrations.contains(file), before);
+        }
+        declared.forEach(this::merge);
+    }
+
+    /** A change that finds no policy may be meant to restrict one, so its table is left to operators. */
+    private void merge(Declared next) {
+        PolicyStatement.Change change = next.parsed().change();
+        if (change == null) {
+            merged.add(next);
+            return;
+        }
+        Predicate<Declared> isMeant = each -> each.table().equals(next.table())
+                && each.parsed().policy() != null
+                && each.parsed().name().equals(next.parsed().name());
+        if (merged.stream().noneMatch(isMeant)) {
+            closed.add(next.table());
+            errors.add(next.error(
+                    "Policy '" + next.parsed().name() + "' of '" + next.table() + "' does not exist",
+                    "Create it before this statement. Files are read in the order of their paths."));
+        }
+        merged.replaceAll(each -> isMeant.test(each) ? each.changedBy(next, change) : each);
+        if (change.name() != null) {
+            removals.add(next);
         }
     }
 
@@ -227,7 +260,8 @@ public final class ProjectPolicies {
     List<RowPolicy> policiesOf(String table) {
         return isUnclear(table)
                 ? List.of()
-                : of(table).stream()
+                : merged.stream()
+                        .filter(each -> each.table().equals(table))
                         .flatMap(Declared::policy)
                         .map(policy -> policy.withRoles(
                                 policy.roles(), List.copyOf(privileges.roles().membersOf(policy.roles()))))
@@ -251,7 +285,7 @@ public final class ProjectPolicies {
 
     /** An error for each role of a policy that does not exist. */
     public List<SqlError> checkRoles(Predicate<String> isUser) {
-        return declared.stream()
+        return merged.stream()
                 .flatMap(
                         each -> Stream.<RowPolicy>ofNullable(each.parsed().policy())
                                 .flatMap(policy ->
@@ -285,7 +319,7 @@ public final class ProjectPolicies {
                 name -> Optional.ofNullable(tables.get(name)),
                 table -> List.of(),
                 inForce().byTable());
-        return declared.stream()
+        return merged.stream()
                 .filter(each -> tables.containsKey(each.table()))
                 .flatMap(each -> each.policy()
                         .flatMap(policy -> binder.problem(requireNonNull(tables.get(each.table())), policy).stream())

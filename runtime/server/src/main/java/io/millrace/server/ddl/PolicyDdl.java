@@ -2,11 +2,13 @@ package io.millrace.server.ddl;
 
 import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.app.rules.Protection;
+import io.millrace.base.RowPolicy;
 import io.millrace.base.SearchPath;
 import io.millrace.planner.ClientText;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
+import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
@@ -27,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a client's statement about row-level security. Each policy gets a file of its own. */
 final class PolicyDdl {
@@ -61,10 +64,20 @@ final class PolicyDdl {
         PolicyStatement statement = PolicyStatement.parse(text, 0);
         String table = policies.tableOf(statement, client.searchPath());
         List<ProjectPolicies.Declared> same = policies.of(table).stream()
-                .filter(each -> each.parsed().name().equals(statement.name()))
+                .filter(each -> hasName(each, statement.name()))
                 .toList();
+        for (ProjectPolicies.Declared each : same) {
+            if (each.parsed().change() != null) {
+                throw new SqlFailure(
+                        SqlState.NOT_SUPPORTED,
+                        each.file().path() + " alters " + named(statement, table),
+                        "Edit that file instead.");
+            }
+        }
         if (statement.removes()) {
             remove(statement, table, same);
+        } else if (statement.change() != null) {
+            alter(statement, statement.change(), table, same);
         } else if (same.isEmpty()) {
             create(statement, table, text);
         } else if (statement.policy() != null) {
@@ -73,11 +86,58 @@ final class PolicyDdl {
         return new ProjectEdits.Defined((table + " " + statement.name()).strip(), List.of());
     }
 
+    private static boolean hasName(ProjectPolicies.Declared statement, String name) {
+        PolicyStatement.Change change = statement.parsed().change();
+        return statement.parsed().name().equals(name) || (change != null && name.equals(change.name()));
+    }
+
     private static String named(PolicyStatement statement, String table) {
         return "policy \"" + statement.name() + "\" for table \"" + table + "\"";
     }
 
     private void create(PolicyStatement statement, String table, String text) throws IOException {
+        check(statement, table, client.searchPath());
+        files.write(files.file(
+                files.freePath(table.replaceAll("[^\\w.-]", "_") + "_policy"),
+                settings(client.searchPath(), null)
+                        + ClientText.of(text, SqlDialect.POSTGRES).plainSql() + ";\n"));
+    }
+
+    /** Replaces the policy's file, so that no reader finds the table without the policy, or with both versions. */
+    private void alter(
+            PolicyStatement statement,
+            PolicyStatement.Change change,
+            String table,
+            List<ProjectPolicies.Declared> found)
+            throws IOException {
+        if (found.isEmpty()) {
+            throw new SqlFailure(SqlState.UNKNOWN_SETTING, named(statement, table) + " does not exist");
+        } else if (found.size() > 1) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED, "several files create " + named(statement, table), "Edit them instead.");
+        }
+        ProjectPolicies.Declared old = found.getFirst();
+        PolicyStatement changed = old.parsed().changedBy(change);
+        boolean isRenamed = change.name() != null;
+        if (isRenamed && policies.of(table).stream().anyMatch(each -> hasName(each, changed.name()))) {
+            throw new SqlFailure(SqlState.DUPLICATE_OBJECT, named(changed, table) + " already exists");
+        }
+        RowPolicy.Condition before = old.policy().findFirst().orElseThrow().condition();
+        if (change.check() != null && before.selectOnly()) {
+            throw new SqlFailure(SqlState.SYNTAX, "only USING is allowed in a policy for SELECT");
+        }
+        SearchPath path = change.using() == null ? before.path() : client.searchPath();
+        check(changed, table, path);
+
+        files.write(
+                List.of(files.file(
+                        ownFile(files, old),
+                        settings(path, before.zone()) + changed.sql(table.contains(".") ? table : "public." + table)
+                                + ";\n")),
+                isRenamed ? List.of(new Step.DropPolicy(table, statement.name())) : List.of());
+    }
+
+    private void check(PolicyStatement statement, String table, SearchPath path) {
         TableDescriptor columns =
                 files.descriptor(table).orElseThrow(() -> SqlTables.unknown(table, served.names(), -1));
         files.dependOn(
@@ -88,7 +148,7 @@ final class PolicyDdl {
                                 files::descriptor,
                                 any -> List.of(),
                                 policies.inForce().byTable())
-                        .problem(columns, policy.in(client.searchPath())))
+                        .problem(columns, policy.in(path)))
                 .ifPresent(reason -> {
                     throw new SqlFailure(SqlState.MALFORMED_QUERY, reason);
                 });
@@ -105,16 +165,19 @@ final class PolicyDdl {
                             "role \"" + role + "\" does not exist",
                             "'millrace secure' lists and adds users. Tokens have the role authenticated.");
                 });
-        List<String> schemas = client.searchPath().existing(catalog.names().schemas());
+    }
+
+    /** The beginning of a policy's file. */
+    private String settings(SearchPath searchPath, @Nullable String zone) {
+        List<String> schemas = searchPath.existing(catalog.names().schemas());
         String path = SearchPath.of(schemas).equals(SearchPath.DEFAULT)
                 ? ""
                 : schemas.stream()
                         .map(SqlToken::literal)
                         .collect(Collectors.joining(", ", "SET search_path = ", ";\n"));
         // The file is in the dialect in which the statement was read, so that it is cut into the same tokens.
-        String sql = "SET '" + SqlDialect.KEY + "' = 'postgres';\n" + path
-                + ClientText.of(text, SqlDialect.POSTGRES).plainSql() + ";\n";
-        files.write(files.file(files.freePath(table.replaceAll("[^\\w.-]", "_") + "_policy"), sql));
+        return "SET '" + SqlDialect.KEY + "' = 'postgres';\n" + path
+                + (zone == null ? "" : "SET '" + ViewSettings.ZONE + "' = " + SqlToken.literal(zone) + ";\n");
     }
 
     private void remove(PolicyStatement statement, String table, List<ProjectPolicies.Declared> found)
