@@ -2,9 +2,9 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.app.pipeline.ProjectFormat;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.testkit.NodePackage;
 import io.millrace.testkit.PostgresServer;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** PostgreSQL's types and the views' meaning, as the clients of a running project get them. */
 @Tag("slow")
@@ -51,10 +51,10 @@ class ApplicationTypesTest {
         }
     }
 
-    private RunningFolder start(ClientTypes types, int pipelines) throws Exception {
+    private RunningFolder start(boolean isNested, int pipelines) throws Exception {
         Files.writeString(
                 folder.resolve("millrace.yaml"),
-                "dialect: postgres\n" + (types == ClientTypes.POSTGRES ? "client-types: postgres\n" : ""));
+                "dialect: postgres\n" + (isNested ? "" : "json-strings: [events, copies]\n"));
         Files.writeString(folder.resolve("schema.sql"), SCHEMA);
         RunningFolder up = new RunningFolder(folder, pipelines);
         up.addReplica();
@@ -83,7 +83,7 @@ class ApplicationTypesTest {
                 "kysely@0.28.8");
         String script = Files.readString(Path.of("src/test/resources/clients/application.js"));
         try (PostgresServer postgres = PostgresServer.start();
-                RunningFolder up = start(ClientTypes.POSTGRES, 0)) {
+                RunningFolder up = start(true, 0)) {
             postgres.execute(SCHEMA);
             List<String> expected = node.run(
                             script,
@@ -113,7 +113,7 @@ class ApplicationTypesTest {
                             + " WITH (connector = 'jdbc', url = '" + postgres.jdbcUrl() + "', username = '"
                             + PostgresServer.USER + "', password = 'none', table-name = 'copies');"
                             + "INSERT INTO copies SELECT * FROM events ON CONFLICT DO DEDUPLICATE;");
-            try (RunningFolder up = start(ClientTypes.POSTGRES, 1)) {
+            try (RunningFolder up = start(true, 1)) {
                 up.post(
                         "/api/topics/events",
                         List.of(
@@ -147,8 +147,8 @@ class ApplicationTypesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(ClientTypes.class)
-    void comparisonsAreRightEverywhereAndJsonIsNestedOnlyOnRequest(ClientTypes types) throws Exception {
+    @ValueSource(booleans = {true, false})
+    void comparisonsAreRightEverywhereAndJsonIsNestedUnlessATableHasStrings(boolean isNested) throws Exception {
         Files.writeString(
                 folder.resolve("latest.sql"),
                 "CREATE TABLE events (id uuid, status status, doc jsonb)" + topic("events")
@@ -161,8 +161,8 @@ class ApplicationTypesTest {
                 "CREATE TABLE copies (doc jsonb)" + topic("copies")
                         + "INSERT INTO copies SELECT doc FROM events WHERE status = 'done';"
                         + "CREATE TABLE lines (line text)" + topic("copies").replace("'json'", "'raw'"));
-        boolean isReal = types == ClientTypes.POSTGRES;
-        try (RunningFolder up = start(types, 3);
+
+        try (RunningFolder up = start(isNested, 3);
                 PortScript port = up.port();
                 Connection db = PortScript.connect("jdbc:" + up.place().sql(), "extended")) {
             up.post(
@@ -179,7 +179,7 @@ class ApplicationTypesTest {
                     .isTrue();
             RunningFolder.until("the sink has it", () -> port.run("TABLE lines").startsWith("[{"));
             assertThat(port.run("SELECT jsonb_typeof(line::jsonb -> 'doc') FROM lines"))
-                    .isEqualTo(isReal ? "[object]" : "[string]");
+                    .isEqualTo(isNested ? "[object]" : "[string]");
             for (String condition : List.of("true", "id = '" + ID + "'")) {
                 try (PreparedStatement query = db.prepareStatement("SELECT id, doc FROM latest WHERE " + condition)) {
                     ResultSetMetaData columns = query.getMetaData();
@@ -201,7 +201,7 @@ class ApplicationTypesTest {
                 "CREATE FUNCTION negated AS '" + Negated.class.getName() + "';"
                         + "CREATE TABLE ticks (n int, ts timestamp(3), WATERMARK FOR ts AS ts)" + topic("ticks")
                         + "CREATE MATERIALIZED VIEW kept AS SELECT n FROM ticks;");
-        try (RunningFolder up = start(ClientTypes.POSTGRES, 1);
+        try (RunningFolder up = start(true, 1);
                 PortScript port = up.port();
                 Connection db = PortScript.connect("jdbc:" + up.place().sql(), "extended");
                 PreparedStatement query = db.prepareStatement(
@@ -237,12 +237,38 @@ class ApplicationTypesTest {
     }
 
     @Test
+    void anEarlierReleasesSinkKeepsItsStrings() throws Exception {
+        Files.writeString(
+                folder.resolve("copies.sql"),
+                "CREATE TABLE events (doc jsonb)" + topic("events") + "CREATE TABLE copies (doc jsonb)"
+                        + topic("copies") + "INSERT INTO copies SELECT doc FROM events; CREATE TABLE lines (line text)"
+                        + topic("copies").replace("'json'", "'raw'"));
+        String first = "{\"doc\":\"[1]\"}";
+        try (RunningFolder up = start(false, 1);
+                PortScript port = up.port()) {
+            up.post("/api/topics/events", List.of(Map.of("doc", "[1]")));
+            RunningFolder.until("the sink has it", () -> port.run("TABLE lines").equals("[" + first + "]"));
+        }
+        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\n");
+        ProjectFormat.beside(folder.resolve(".millrace/broker/pipelines")).write(4);
+        try (RunningFolder up = new RunningFolder(folder, 1);
+                PortScript port = up.port()) {
+            assertThat(folder.resolve("millrace.yaml"))
+                    .hasContent("dialect: postgres\njson-strings: ['copies', 'events']\n");
+            up.post("/api/topics/events", List.of(Map.of("doc", List.of(2))));
+            RunningFolder.until(
+                    "the sink has both", () -> port.run("TABLE lines").contains("[2]"));
+            assertThat(port.run("TABLE lines")).isEqualTo("[" + first + ", " + first.replace('1', '2') + "]");
+        }
+    }
+
+    @Test
     void uuidsThatAnEarlierReleaseStoredAreCorrected() throws Exception {
         Files.writeString(
                 folder.resolve("old.sql"),
                 "CREATE TABLE valid (id uuid PRIMARY KEY); CREATE TABLE mixed (id uuid PRIMARY KEY);");
         String upper = ID.toUpperCase(Locale.ROOT);
-        try (RunningFolder up = start(ClientTypes.TEXT, 0);
+        try (RunningFolder up = start(true, 0);
                 Producer<byte[], byte[]> producer =
                         KafkaClients.of(up.place().broker(), "test").producer(ProducerProfile.BULK)) {
             for (var stored :
@@ -252,7 +278,7 @@ class ApplicationTypesTest {
                         .get();
             }
         }
-        try (RunningFolder up = start(ClientTypes.TEXT, 0);
+        try (RunningFolder up = start(true, 0);
                 PortScript port = up.port()) {
             up.awaitRows("valid", ID);
             assertThat(port.run("DELETE FROM mixed WHERE id::text = 'none'; DELETE FROM mixed RETURNING id"))

@@ -41,7 +41,7 @@ class OrdinarySchemaTest {
     void start() throws Exception {
         if (postgres == null) {
             postgres = PostgresServer.start("jit=off");
-            Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\nclient-types: postgres\n");
+            Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\n");
             Files.writeString(
                     folder.resolve("slots.sql"),
                     "CREATE TABLE slots (id serial PRIMARY KEY, slot int UNIQUE, hits int DEFAULT 1, code uuid);");

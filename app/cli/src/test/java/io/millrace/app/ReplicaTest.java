@@ -77,7 +77,7 @@ class ReplicaTest {
 
     @Test
     void aReplicaAnswersAsTheLeaderDoes() throws Exception {
-        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\nclient-types: postgres\n");
+        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\n");
         Files.writeString(folder.resolve("shop.sql"), SHOP);
         Files.writeString(folder.resolve("flink.sql"), """
             SET 'table.sql-dialect' = 'default';

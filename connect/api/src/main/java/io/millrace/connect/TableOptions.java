@@ -9,7 +9,7 @@ import io.millrace.data.SecretOptions;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.plan.ArrayUses;
 import io.millrace.plan.InferredTable;
-import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.JsonStrings;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class TableOptions {
         this(table, "", new TreeSet<>());
         allow(OF_THE_PLAN);
         // Millrace adds these, and no message offers them.
-        Stream.of(ClientTypes.KEY, InferredTable.KEY, FollowedByDigest.KEY, ArrayUses.KEY)
+        Stream.of(JsonStrings.NESTED, InferredTable.KEY, FollowedByDigest.KEY, ArrayUses.KEY)
                 .filter(table.options()::containsKey)
                 .forEach(known::add);
     }

@@ -2,7 +2,7 @@ package io.millrace.planner;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.tables.ColumnlessTable;
@@ -47,7 +47,7 @@ public final class Planner {
     }
 
     private static PlannedScript planOrLoad(Script written, PlannerOptions given) {
-        Script script = withClientTypes(ProjectNames.alone(written));
+        Script script = withJsonStrings(ProjectNames.alone(written));
         given.files().configure(settings(script.statements()));
         PlannerOptions options = given.withFiles(given.files().once());
         List<String> files = declarations(script.statements(), options.files());
@@ -133,7 +133,7 @@ public final class Planner {
 
     /** The {@link PlannedScript#sql} that the plan of a script has, without planning it. */
     public static String sqlOf(Script script, PlannerOptions options) {
-        return sql(withClientTypes(script), declarations(script.statements(), options.files()));
+        return sql(withJsonStrings(script), declarations(script.statements(), options.files()));
     }
 
     private static String sql(Script script, List<String> files) {
@@ -141,13 +141,20 @@ public final class Planner {
                 .collect(Collectors.joining(";\n"));
     }
 
-    /** As a statement, the project's setting is a part of the pipeline's SQL, so changing it is an edit. */
-    private static Script withClientTypes(Script script) {
-        if (ClientTypes.of(script.variables()) == ClientTypes.TEXT
-                || script.statements().isEmpty()) {
+    /** As a statement, the project's setting is a part of the SQL of each pipeline that it concerns, so changing it is an edit. */
+    private static Script withJsonStrings(Script script) {
+        JsonStrings named = new JsonStrings(JsonStrings.of(script.variables()).tables().stream()
+                .filter(table -> script.statements().stream()
+                        .flatMap(statement -> statement.tokens().stream())
+                        .anyMatch(token -> ("." + table).endsWith("." + token.value())))
+                .toList());
+        if (named.tables().isEmpty()) {
             return script;
         }
-        Script setting = Script.of("millrace.yaml", "SET '" + ClientTypes.KEY + "' = '" + ClientTypes.POSTGRES + "'");
+        Script setting = Script.of(
+                "millrace.yaml",
+                "SET '" + JsonStrings.KEY + "' = "
+                        + SqlToken.literal(named.asVariables().get(JsonStrings.KEY)));
         return new Script(
                 script.files(),
                 script.variables(),

@@ -5,7 +5,7 @@ import io.millrace.base.WorkFolder;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
-import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.planner.analysis.PlanAnalysis;
 import io.millrace.planner.analysis.PlanWarnings;
@@ -555,7 +555,7 @@ final class PlanningEnvironment {
 
     PlannedScript planned(String compiled, List<PlannedScript.Insert> places, List<SqlFile> files) {
         String json = secrets.inPlan(compiled);
-        List<PlannedTable> tables = new PlannedTables(served, json, ClientTypes.of(settings.effective()), secrets)
+        List<PlannedTable> tables = new PlannedTables(served, json, JsonStrings.of(settings.effective()), secrets)
                 .list(declarations.keySet());
         Map<String, String> options = new TreeMap<>(settings.effective());
         boolean showsRows = places.isEmpty() || tables.stream().anyMatch(table -> table.isSink() && table.isServed());

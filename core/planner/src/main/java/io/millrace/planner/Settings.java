@@ -12,7 +12,7 @@ import io.millrace.plan.OnOverflow;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.RewindOptions;
 import io.millrace.plan.changelog.KeyedChangelogs;
-import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.errors.ErrorTranslation;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
@@ -167,7 +167,7 @@ final class Settings {
     private static Map<String, ConfigOption<?>> tableOptions() {
         Map<String, ConfigOption<?>> options = new TreeMap<>();
 
-        options.put(ClientTypes.KEY, ClientTypes.option());
+        options.put(JsonStrings.KEY, JsonStrings.option());
         PythonLimits.OPTIONS.forEach(option -> options.put(option.key(), option));
         options.put(OnError.OPTION.key(), OnError.OPTION);
         options.put(OnOverflow.OPTION.key(), OnOverflow.OPTION);

@@ -17,8 +17,8 @@ import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.logical.UpsertNode;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.postgres.EventValues;
+import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.TableColumn;
 import io.millrace.plan.spec.WatermarkDeclaration;
@@ -194,9 +194,11 @@ public final class Tables {
                                         each.getBucketCount().orElse(null),
                                         each.getBucketKeys()))
                                 .orElse(null),
-                        context.settings()
-                                .get(ClientTypes.option())
-                                .addTo(new TreeMap<>(table.getOptions()), rowType(schema)),
+                        JsonStrings.of(context.settings())
+                                .addTo(
+                                        resolved.getIdentifier().getObjectName(),
+                                        new TreeMap<>(table.getOptions()),
+                                        rowType(schema)),
                         Objects.toString(table.getComment(), "")));
     }
 

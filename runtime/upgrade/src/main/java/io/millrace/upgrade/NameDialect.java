@@ -1,13 +1,27 @@
 package io.millrace.upgrade;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.pipeline.EarlierFiles;
 import io.millrace.app.pipeline.Migration;
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.StoredPlan;
+import io.millrace.base.Json;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.plan.postgres.JsonStrings;
+import io.millrace.plan.postgres.TextType;
 import io.millrace.planner.text.SqlDialect;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Before format 5, a project that named no dialect had Flink's, and {@code init} wrote switches for what is now always done. */
@@ -19,6 +33,11 @@ public final class NameDialect implements Migration, EarlierFiles {
             "strict-dialect",
                     "# A query that this dialect lacks is an error, and does not run in DuckDB's dialect instead.");
 
+    private static final List<String> JSON_TYPES = Stream.of(TextType.Family.JSON, TextType.Family.JSONB)
+            .map(family -> TextType.of(family).storage().asSummaryString())
+            .toList();
+    private static final Pattern NESTING = Pattern.compile("(?m)^client-types *: *['\"]?postgres");
+    private static final Pattern JSON_COLUMN = Pattern.compile("(?i)[\\w\"]\\s+jsonb?\\b(?!\\s*[.(-])");
     private static final Pattern OPTIONS = Pattern.compile("(?m)^  scan\\.(collations|infinity) = 'true',\\R");
 
     @Override
@@ -45,6 +64,55 @@ public final class NameDialect implements Migration, EarlierFiles {
             }
         }
         return text;
+    }
+
+    @Override
+    public List<String> jsonStrings(int format, Path states) {
+        Set<String> tables = new TreeSet<>();
+        try {
+            for (Path file : format < format() ? newestPlans(states) : List.<Path>of()) {
+                for (JsonNode table : Json.mapper().readTree(file.toFile()).path("tables")) {
+                    if (hasJsonStrings(table)) {
+                        tables.add(table.path("name").asText());
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new MillraceException(
+                    ErrorCode.IO,
+                    "The plans in " + states + " cannot be read: " + e.getMessage(),
+                    "Restore them, or set json-strings yourself.",
+                    e);
+        }
+        return List.copyOf(tables);
+    }
+
+    /** Those before them may be from before the project had {@code client-types: postgres}. */
+    private static List<Path> newestPlans(Path states) throws IOException {
+        PipelineStates all = new PipelineStates(states, "");
+        return all.pipelines().stream()
+                .flatMap(pipeline -> all.folderOf(pipeline).stream())
+                .map(folder -> folder.resolve(StoredPlan.FILE))
+                .filter(Files::exists)
+                .toList();
+    }
+
+    private static boolean hasJsonStrings(JsonNode table) {
+        Map<String, String> options = new HashMap<>();
+        table.path("options").forEachEntry((key, value) -> options.put(key, value.asText()));
+        return JsonStrings.isJson(options)
+                && !options.containsKey(JsonStrings.NESTED)
+                && table.path("columns")
+                        .valueStream()
+                        .anyMatch(column ->
+                                JSON_TYPES.stream().anyMatch(column.path("type").asText()::contains));
+    }
+
+    @Override
+    public boolean mayHaveJsonStrings(int format, String yaml, String sql) {
+        return format < format()
+                && !NESTING.matcher(yaml).find()
+                && JSON_COLUMN.matcher(sql).find();
     }
 
     @Override

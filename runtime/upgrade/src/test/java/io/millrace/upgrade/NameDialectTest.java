@@ -26,6 +26,17 @@ class NameDialectTest {
     }
 
     @Test
+    void withoutPlansOnlyAProjectWithJsonColumnsIsInDoubt() {
+        String table = "CREATE TABLE t (id int, doc jsonb) WITH (format = 'json')";
+        assertThat(migration.mayHaveJsonStrings(4, "dialect: postgres", table)).isTrue();
+        assertThat(migration.mayHaveJsonStrings(4, "client-types: postgres", table))
+                .isFalse();
+        assertThat(migration.mayHaveJsonStrings(4, "", table.replace("jsonb", "text")))
+                .isFalse();
+        assertThat(migration.mayHaveJsonStrings(5, "", table)).isFalse();
+    }
+
+    @Test
     void removesTheOptionsThatInitWroteButNotARefusalOfThem() {
         String server =
                 "CREATE SERVER s WITH (\r\n  connector = 'postgres-cdc',\r\n%s  scan.infinity = 'false',\r\n  password = ''\r\n);";

@@ -6,6 +6,7 @@ import io.millrace.app.settings.Settings;
 import io.millrace.base.AtomicFile;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.text.SqlDialect;
 import java.io.IOException;
@@ -27,22 +28,28 @@ import picocli.CommandLine.Model.CommandSpec;
  * Makes the edits of {@link EarlierFiles} in a project. Each is safe to repeat, and the data gets its new format only after all of them.
  *
  * @param format that of the project's data
+ * @param states the folder of its pipelines; null if its data is on another machine
  * @param named the dialect of the command line, the environment or the settings; null if they name none
+ * @param namedStrings the same for {@code json-strings}
  */
-record ProjectUpgrade(Path folder, int format, @Nullable SqlDialect named) {
+record ProjectUpgrade(
+        Path folder,
+        int format,
+        @Nullable Path states,
+        @Nullable SqlDialect named,
+        @Nullable List<String> namedStrings) {
     private static final String KEY = "dialect";
+    private static final String STRINGS = "json-strings";
 
-    /** @param added a line, or empty */
-    private record Edit(Path file, String before, String after, String added) {
+    /** @param added lines */
+    private record Edit(Path file, String before, String after, List<String> added) {
         /** Such as {@code add the line 'dialect: flink'}. */
         String describe(String remove, String add) {
             List<String> steps = new ArrayList<>();
             before.lines()
                     .filter(line -> !line.startsWith("#") && after.lines().noneMatch(line::equals))
                     .forEach(line -> steps.add(remove + " the line \"" + line.strip() + "\""));
-            if (!added.isEmpty()) {
-                steps.add(add + " the line \"" + added + "\"");
-            }
+            added.forEach(line -> steps.add(add + " the line \"" + line + "\""));
             return String.join(", ", steps);
         }
     }
@@ -50,6 +57,45 @@ record ProjectUpgrade(Path folder, int format, @Nullable SqlDialect named) {
     /** The same before and after the edits. */
     SqlDialect dialect() {
         return named != null ? named : earlierDialect().orElse(SqlDialect.DEFAULT);
+    }
+
+    /** The same before and after the edits. */
+    JsonStrings jsonStrings() {
+        return new JsonStrings(
+                namedStrings != null
+                        ? namedStrings
+                        : format < ProjectFormat.CURRENT && states != null
+                                ? EarlierFiles.load().jsonStrings(format, states)
+                                : List.of());
+    }
+
+    /** Without the plans, a guess could change the bytes of a sink. */
+    private void requireKnownStrings() {
+        if (format == ProjectFormat.CURRENT
+                || namedStrings != null
+                || states != null
+                || names(
+                        folder,
+                        EarlierFiles.load().withoutRetiredSettings(Settings.text(folder), Settings.keys(command())),
+                        STRINGS)) {
+            return;
+        }
+        for (Path file : sqlFiles()) {
+            try {
+                if (EarlierFiles.load().mayHaveJsonStrings(format, Settings.text(folder), Files.readString(file))) {
+                    throw new MillraceException(
+                            ErrorCode.USAGE,
+                            "An earlier release has run this project elsewhere, and may have read or written the json columns in "
+                                    + file + " as strings",
+                            "In " + Settings.file(folder) + ", list the JSON sources and sinks with such columns as \""
+                                    + STRINGS + ": [a, b]\". If the project had \"client-types: postgres\", write \""
+                                    + STRINGS + ": []\".",
+                            null);
+                }
+            } catch (IOException e) {
+                // The project reports a file that it cannot read.
+            }
+        }
     }
 
     private Optional<SqlDialect> earlierDialect() {
@@ -91,6 +137,7 @@ record ProjectUpgrade(Path folder, int format, @Nullable SqlDialect named) {
     }
 
     private List<Edit> allEdits() {
+        requireKnownStrings();
         List<Edit> edits = new ArrayList<>(settingsEdit().stream().toList());
         if (format < ProjectFormat.CURRENT) {
             EarlierFiles earlier = EarlierFiles.load();
@@ -99,7 +146,7 @@ record ProjectUpgrade(Path folder, int format, @Nullable SqlDialect named) {
                     String before = Files.readString(file);
                     String after = earlier.withoutRetiredOptions(before);
                     if (!after.equals(before)) {
-                        edits.add(new Edit(file, before, after, ""));
+                        edits.add(new Edit(file, before, after, List.of()));
                     }
                 } catch (IOException e) {
                     // The project reports a file that it cannot read.
@@ -123,13 +170,20 @@ record ProjectUpgrade(Path folder, int format, @Nullable SqlDialect named) {
         }
         String before = Settings.text(folder);
         String after = EarlierFiles.load().withoutRetiredSettings(before, Settings.keys(command()));
-        String added = named != null || namesDialect(folder, after)
-                ? ""
-                : earlierDialect().map(dialect -> KEY + ": " + dialect).orElse("");
+        List<String> added = new ArrayList<>();
+        if (named == null && !names(folder, after, KEY)) {
+            earlierDialect().ifPresent(dialect -> added.add(KEY + ": " + dialect));
+        }
+        List<String> strings = jsonStrings().tables();
+        if (namedStrings == null && !strings.isEmpty() && !names(folder, after, STRINGS)) {
+            added.add(strings.stream()
+                    .map(name -> "'" + name.replace("'", "''") + "'")
+                    .collect(Collectors.joining(", ", STRINGS + ": [", "]")));
+        }
         if (!added.isEmpty()) {
             String end = before.contains("\r\n") ? "\r\n" : "\n";
             String kept = after.strip().equals("{}") ? "" : after;
-            after = kept + (kept.isEmpty() || kept.endsWith("\n") ? "" : end) + added + end;
+            after = kept + (kept.isEmpty() || kept.endsWith("\n") ? "" : end) + String.join(end, added) + end;
         }
         return after.equals(before)
                 ? Optional.empty()
@@ -140,8 +194,8 @@ record ProjectUpgrade(Path folder, int format, @Nullable SqlDialect named) {
         return CommandSpec.forAnnotatedObject(new UpCommand());
     }
 
-    private static boolean namesDialect(Path folder, String text) {
-        return Settings.read(command(), folder, text, Map.of(), warning -> {}).has(KEY);
+    private static boolean names(Path folder, String text, String key) {
+        return Settings.read(command(), folder, text, Map.of(), warning -> {}).has(key);
     }
 
     /** A line cannot be appended to YAML of every style. */
@@ -149,7 +203,8 @@ record ProjectUpgrade(Path folder, int format, @Nullable SqlDialect named) {
         Path folder = edit.file().toAbsolutePath().resolveSibling("");
         try {
             return Files.isWritable(Files.exists(edit.file()) ? edit.file() : folder)
-                    && (edit.added().isEmpty() || namesDialect(folder, edit.after()));
+                    && edit.added().stream()
+                            .allMatch(line -> names(folder, edit.after(), line.substring(0, line.indexOf(':'))));
         } catch (MillraceException e) {
             return false;
         }

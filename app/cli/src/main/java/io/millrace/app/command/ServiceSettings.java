@@ -3,7 +3,6 @@ package io.millrace.app.command;
 import io.millrace.app.pipeline.EarlierFiles;
 import io.millrace.app.settings.Settings;
 import io.millrace.data.MillraceException;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.server.project.FolderClaim;
 import java.nio.file.Files;
@@ -106,18 +105,17 @@ public final class ServiceSettings {
                 .subcommand();
     }
 
-    /** The dialect and the client types of a project, as variables of its scripts. */
+    /** The dialect and the JSON strings of a project, as variables of its scripts. */
     static Map<String, String> language(ParseResult up) {
         Map<String, String> variables =
                 new LinkedHashMap<>(commandOf(up).dialect().asVariables());
-        variables.putAll(
-                up.matchedOptionValue(ClientTypesOption.NAME, ClientTypes.TEXT).asVariables());
+        variables.putAll(commandOf(up).jsonStrings().asVariables());
         return variables;
     }
 
     /** The same for commands that take none of the project's other settings. This process also gets the project's time zone. */
     static Map<String, String> enter(Path folder) {
-        boolean isProject = Stream.of("MILLRACE_DIALECT", "MILLRACE_CLIENT_TYPES", "MILLRACE_TIME_ZONE")
+        boolean isProject = Stream.of("MILLRACE_DIALECT", "MILLRACE_JSON_STRINGS", "MILLRACE_TIME_ZONE")
                         .anyMatch(name -> System.getenv(name) != null)
                 || Files.isRegularFile(folder.resolve("millrace.yaml"))
                 || FolderClaim.hasRun(folder);

@@ -61,7 +61,7 @@ final class StateOptions {
         }
         Path project = StandaloneScript.projectOf(script.files().get(0));
         UpCommand up = ServiceSettings.upOfAnyRelease(project);
-        ProjectUpgrade upgrade = new ProjectUpgrade(project, format, up.namedDialect());
+        ProjectUpgrade upgrade = new ProjectUpgrade(project, format, folder, up.namedDialect(), up.namedJsonStrings());
         if (!FolderClaim.hasRun(project) || upgrade.dialect() == up.dialect()) {
             upgrade.applyToSettings(terminal::say);
         } else {

@@ -23,6 +23,7 @@ import io.millrace.app.service.Publisher;
 import io.millrace.app.service.Service;
 import io.millrace.app.verify.Verifications;
 import io.millrace.connect.kafka.ProjectFeeds;
+import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.text.SqlDialect;
@@ -104,8 +105,13 @@ final class UpCommand implements Callable<Integer> {
             description = "The time zone of views, queries and tests. Default: the one that is stored, at first UTC.")
     private @Nullable ZoneId timeZone;
 
-    @Mixin
-    private ClientTypesOption clientTypes = new ClientTypesOption();
+    @Option(
+            names = "--json-strings",
+            paramLabel = "TABLE",
+            split = ",",
+            description =
+                    "Sources and sinks whose JSON events have json and jsonb values as strings, and not nested. Default: none.")
+    private @Nullable List<String> jsonStrings;
 
     @Option(
             names = "--run-folders",
@@ -205,6 +211,16 @@ final class UpCommand implements Callable<Integer> {
         return upgrade().dialect();
     }
 
+    JsonStrings jsonStrings() {
+        return upgrade().jsonStrings();
+    }
+
+    /** Null if neither the command line, the environment nor the settings have the option. */
+    @Nullable
+    List<String> namedJsonStrings() {
+        return jsonStrings;
+    }
+
     /** Null if neither the command line, the environment nor the settings name one. */
     @Nullable
     SqlDialect namedDialect() {
@@ -219,7 +235,8 @@ final class UpCommand implements Callable<Integer> {
 
     private ProjectUpgrade upgrade() {
         if (upgrade == null) {
-            upgrade = new ProjectUpgrade(folder, layout(existingData()).storedFormat(), dialect);
+            ProjectLayout data = layout(existingData());
+            upgrade = new ProjectUpgrade(folder, data.storedFormat(), data.statesIfHere(), dialect, jsonStrings);
         }
         return upgrade;
     }
@@ -230,9 +247,13 @@ final class UpCommand implements Callable<Integer> {
         boolean isWritable =
                 Files.exists(marks) ? Files.isDirectory(marks) && Files.isWritable(marks) : Files.isWritable(folder);
         boolean isElsewhere = log.given().isPresent() && !isWritable;
-        int local = layout(isElsewhere ? FolderClaim.marks(Path.of("")) : existingData())
-                .storedFormat();
-        upgrade = new ProjectUpgrade(folder, Math.min(local, backup.storedFormat(folder)), dialect);
+        ProjectLayout local = layout(isElsewhere ? FolderClaim.marks(Path.of("")) : existingData());
+        upgrade = new ProjectUpgrade(
+                folder,
+                Math.min(local.storedFormat(), backup.storedFormat(folder)),
+                local.statesIfHere(),
+                dialect,
+                jsonStrings);
     }
 
     Backups.Settings backupSettings() {
@@ -596,7 +617,7 @@ final class UpCommand implements Callable<Integer> {
         all.put(LogOptions.REGISTRY_VARIABLE, addresses.registry());
         all.put("DATA", folder.toAbsolutePath().normalize().toString());
         all.putAll(dialect().asVariables());
-        all.putAll(clientTypes.value.asVariables());
+        all.putAll(jsonStrings().asVariables());
         all.putAll(variables);
         return all;
     }

@@ -8,7 +8,7 @@ import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.QueryCache;
 import io.millrace.planner.SqlSession;
@@ -97,7 +97,7 @@ public final class StatementRunner implements AutoCloseable {
         this.terminal = terminal;
         this.project = project;
         this.running = new RunningTables(Optional::empty, Optional::empty, project, options.format(), out, note -> {});
-        this.queries = new QueryCache(withClientTypes(runtime.plannerOptions(), ClientTypes.of(options.variables())));
+        this.queries = new QueryCache(withJsonStrings(runtime.plannerOptions(), JsonStrings.of(options.variables())));
         this.planner = new PlannerThread(() -> {
             SqlSession session = new SqlSession(queries.sessionOptions());
             project.introduce(session, runtime);
@@ -348,9 +348,9 @@ public final class StatementRunner implements AutoCloseable {
         planner.close();
     }
 
-    private static PlannerOptions withClientTypes(PlannerOptions planner, ClientTypes types) {
+    private static PlannerOptions withJsonStrings(PlannerOptions planner, JsonStrings strings) {
         Map<String, String> all = new HashMap<>(planner.configuration());
-        all.putAll(types.asVariables());
+        all.putAll(strings.asVariables());
         return planner.withConfiguration(all);
     }
 }

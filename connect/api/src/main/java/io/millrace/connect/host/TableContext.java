@@ -1,7 +1,7 @@
 package io.millrace.connect.host;
 
 import io.millrace.dataflow.TableDefinition;
-import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.JsonStrings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class TableContext {
                         .fromRowDataType(TypeConversions.fromLogicalToDataType(type))
                         .build())
                 .partitionKeys(table.partitionKeys())
-                .options(ClientTypes.without(table.options()))
+                .options(JsonStrings.without(table.options()))
                 .build();
         return new ResolvedCatalogTable(declared, new ResolvedSchema(columns, List.of(), key, List.of()));
     }

@@ -23,7 +23,7 @@ import io.millrace.dataflow.Substream;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.plan.ArrayUses;
-import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.JsonStrings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -389,7 +389,7 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 .forEach((name, value) -> kafka.put(ClientProperties.PREFIX + name, value));
         kafka.put(KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS.key(), bootstrapServers);
         kafka.put(KafkaConnectorOptions.TOPIC.key(), topic);
-        kafka.putAll(ClientTypes.of(table.options()).asVariables());
+        kafka.computeIfAbsent(JsonStrings.NESTED, table.options()::get);
         kafka.putAll(ArrayUses.of(table.options()).asOptions());
         kafka.put(FactoryUtil.CONNECTOR.key(), fed.isKeyed() ? "upsert-kafka" : "kafka");
         if (!fed.isKeyed()) {

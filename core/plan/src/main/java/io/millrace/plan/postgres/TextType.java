@@ -133,7 +133,7 @@ public record TextType(int tag) {
         return family() == Family.JSON || family() == Family.JSONB;
     }
 
-    /** Whether projects have had it as plain text; see {@link ClientTypes}. */
+    /** Whether earlier releases stored it as plain text, so that a stored value may be invalid. */
     public boolean wasText() {
         return isJson() || family() == Family.UUID || family() == Family.XML;
     }

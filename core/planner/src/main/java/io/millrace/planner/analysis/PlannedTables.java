@@ -3,7 +3,7 @@ package io.millrace.planner.analysis;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
-import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.tables.ServedCatalog;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlannedTables {
 
     private final ServedCatalog catalog;
-    private final ClientTypes clients;
+    private final JsonStrings strings;
     private final SecretNames secrets;
     /** The position of the event time among the written columns, by table; -1 unless all inserts agree on one. */
     private final Map<String, Integer> eventTimes = new HashMap<>();
@@ -37,9 +37,9 @@ public final class PlannedTables {
     private final Set<String> sources = new LinkedHashSet<>();
     private final Set<String> sinks = new LinkedHashSet<>();
 
-    public PlannedTables(ServedCatalog catalog, String planJson, ClientTypes clients, SecretNames secrets) {
+    public PlannedTables(ServedCatalog catalog, String planJson, JsonStrings strings, SecretNames secrets) {
         this.secrets = secrets;
-        this.clients = clients;
+        this.strings = strings;
         this.catalog = catalog;
         readUses(planJson);
     }
@@ -119,8 +119,10 @@ public final class PlannedTables {
                 schema.getPrimaryKey().map(key -> key.getColumns()).orElse(List.of()),
                 isView
                         ? Map.of()
-                        : secrets.in(clients.addTo(
-                                table.getOptions(), schema.toSourceRowDataType().getLogicalType())),
+                        : secrets.in(strings.addTo(
+                                name,
+                                table.getOptions(),
+                                schema.toSourceRowDataType().getLogicalType())),
                 sources.contains(identifier),
                 sinks.contains(identifier),
                 eventTime(identifier, schema));

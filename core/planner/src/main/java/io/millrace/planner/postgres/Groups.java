@@ -23,7 +23,6 @@ import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
-import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.postgres.SubqueryBinder.KeySubqueries;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
@@ -199,11 +198,8 @@ final class Groups implements Aggregates.Placement {
             throw error.get();
         }
         Value value = column.value();
-        if (context.settings().get(ClientTypes.option()) == ClientTypes.POSTGRES
-                && value.kind().isScalar()
-                && value.kind() != Kind.BYTEA
-                && !value.isTime()) {
-            // As an aggregate it stays out of the view's key. Older projects have clients that know the longer key.
+        if (value.kind().isScalar() && value.kind() != Kind.BYTEA && !value.isTime()) {
+            // As an aggregate it stays out of the view's key.
             return place(Aggregates.unplaced("MAX", value.type(), value));
         }
         Key dependent = addKey(column, column.value(), List.of());

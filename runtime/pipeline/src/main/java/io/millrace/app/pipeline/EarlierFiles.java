@@ -1,6 +1,8 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.planner.text.SqlDialect;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -19,6 +21,16 @@ public interface EarlierFiles {
      * @param known the keys of this release
      */
     String withoutRetiredSettings(String yaml, Set<String> known);
+
+    /**
+     * The tables whose stored plans read or write {@code json} and {@code jsonb} values as strings, if that was a default.
+     *
+     * @param states the folder with a folder for each pipeline
+     */
+    List<String> jsonStrings(int format, Path states);
+
+    /** Whether a SQL file may have such tables, which is all that can be told while the plans are on another machine. */
+    boolean mayHaveJsonStrings(int format, String yaml, String sql);
 
     /** The text of a SQL file without the lines of options that were removed. */
     String withoutRetiredOptions(String sql);

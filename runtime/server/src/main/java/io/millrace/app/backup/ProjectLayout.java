@@ -50,6 +50,11 @@ public record ProjectLayout(Path folder, @Nullable Path data, Path secure) {
         return home().resolve("time-zone");
     }
 
+    /** The folder of the pipelines; null if the project has no data on this machine. */
+    public @Nullable Path statesIfHere() {
+        return hasData() ? states() : null;
+    }
+
     Path states() {
         return home().resolve("pipelines");
     }

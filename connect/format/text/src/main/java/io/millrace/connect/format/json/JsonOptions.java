@@ -3,7 +3,7 @@ package io.millrace.connect.format.json;
 import io.millrace.connect.TableOptions;
 import io.millrace.plan.ArrayUses;
 import io.millrace.plan.InferredTable;
-import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.JsonStrings;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.flink.configuration.ConfigOption;
@@ -90,7 +90,7 @@ record JsonOptions(
                 isSet(options, DROP_OFFSETS),
                 isSet(options, EXACT) || isInferred,
                 isInferred,
-                ClientTypes.of(options.table().options()) == ClientTypes.POSTGRES,
+                options.table().options().containsKey(JsonStrings.NESTED),
                 options.find(EpochUnit.OPTION).orElse(null),
                 ArrayUses.of(options.table().options()));
         if (read.failOnMissingField && read.ignoreParseErrors) {

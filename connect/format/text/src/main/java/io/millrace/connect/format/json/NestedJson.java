@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.types.logical.LogicalType;
 
-/** A column of type {@code json} or {@code jsonb} as the JSON value that it is, in a project with {@link ClientTypes#POSTGRES}. */
+/** A column of type {@code json} or {@code jsonb} as the JSON value that it is, unless its table is one of the {@link JsonStrings}. */
 final class NestedJson {
     private NestedJson() {}
 
