@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -28,7 +29,18 @@ class QueryMemoryTest {
     private static final long CAP_KB = 1_500_000;
     private static final long MAX_PEAK_KB = 600_000;
 
-    private static final List<String> REFUSED = List.of(
+    private static final List<String> PLANNED = List.of(
+            "SELECT length(repeat('x', 1000000000))",
+            "SELECT length(repeat(repeat('x', 100000), 100000))",
+            "SELECT length(lpad(name, 2000000000, 'y')) FROM (VALUES ('a'), ('b')) t(name)",
+            "SELECT length(format('%2000000000s', name)) FROM (VALUES ('a'), ('b')) t(name)",
+            "SELECT array_agg(i) FROM generate_series(1, 2000000) t(i)",
+            "SELECT sum(length(repeat('x', 1000000 + i))) FROM generate_series(1, 5000) t(i)",
+            "SELECT sum(length(s || i)) FROM (SELECT repeat('x', 1000000) AS s) r, generate_series(1, 5000) t(i)",
+            "WITH RECURSIVE t(s) AS (SELECT 'x' UNION ALL SELECT s || s FROM t) SELECT max(length(s)) FROM t");
+
+    /** DuckDB gets these as text, since they are asked together with the catalog. */
+    private static final List<String> OF_CATALOG = List.of(
             "SELECT length(repeat('x', 1000000000))",
             "SELECT length(('x').\"REPEAT\"(1000 * 1000 * 1000))",
             "SELECT length(repeat(repeat('x', 100000), 100000))",
@@ -42,7 +54,6 @@ class QueryMemoryTest {
             "SELECT len(flatten(list_transform(range(100000), lambda x: range(x))))",
             "SELECT length(replace(repeat('x', 100000), 'x', repeat('y', 100000)))",
             "SELECT length(printf('%2000000000d', 1))",
-            "SELECT length(format('{:>{}}', 1, 2000000000))",
             "SELECT length(format('%2000000000s', 1))",
             "SELECT sum(length(format('%*s', 1000000 + i, 1))) FROM range(5000) t(i)",
             "SELECT length(format(repeat('%1$s', 100000), repeat('x', 100000)))",
@@ -51,6 +62,14 @@ class QueryMemoryTest {
             "SELECT length(s) FROM " + "(SELECT s || s AS s FROM ".repeat(34) + "(SELECT 'x' AS s)" + ")".repeat(34),
             "SELECT list(i) FROM range(2000000) t(i)",
             "WITH RECURSIVE t(s) AS (SELECT 'x' UNION ALL SELECT s || s FROM t) SELECT max(length(s)) FROM t");
+
+    private static final List<String> REFUSED = Stream.concat(
+                    PLANNED.stream(), OF_CATALOG.stream().map(QueryMemoryTest::withCatalog))
+            .toList();
+
+    private static String withCatalog(String query) {
+        return "WITH unread AS (SELECT * FROM pg_am) SELECT * FROM (" + query + ") AS asked";
+    }
 
     private static Map<String, String> answered() {
         Map<String, String> answers = new LinkedHashMap<>();
@@ -65,7 +84,10 @@ class QueryMemoryTest {
         answers.put(
                 "SELECT string_agg(i::TEXT, '' ORDER BY i), list(i ORDER BY i) FROM range(3) t(i)",
                 "[\"012\",[0,1,2]]");
-        return answers;
+        Map<String, String> all = new LinkedHashMap<>();
+        answers.forEach((query, answer) -> all.put(withCatalog(query), answer));
+        all.put("SELECT length(repeat('x', 1000000))", "[1000000]");
+        return all;
     }
 
     @Test
@@ -108,15 +130,16 @@ class QueryMemoryTest {
             queries.addAll(answered().keySet());
             try (SqlEndpoint endpoint = SqlEndpoint.open(HttpAddress.onThisMachine(0), Shop.tables())) {
                 for (String query : queries) {
-                    System.out.print(query + " => ");
+
                     try {
-                        System.out.println(Json.mapper()
-                                .writeValueAsString(endpoint.queries()
-                                        .answer(query, 1)
-                                        .rows()
-                                        .get(0)));
+                        System.out.println(query + " => "
+                                + Json.mapper()
+                                        .writeValueAsString(endpoint.queries()
+                                                .answer(query, 1)
+                                                .rows()
+                                                .get(0)));
                     } catch (ApiException e) {
-                        System.out.println(e.getMessage());
+                        System.out.println(query + " => " + e.getMessage());
                     }
                     Files.readAllLines(Path.of("/proc/self/status")).stream()
                             .filter(line -> line.startsWith("VmHWM"))

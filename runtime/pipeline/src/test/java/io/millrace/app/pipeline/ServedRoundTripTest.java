@@ -120,9 +120,14 @@ class ServedRoundTripTest implements TableTopics {
                     String query =
                             "SELECT a.f%1$d::VARCHAR, b.f%1$d FROM typed a FULL JOIN texts b ON a.f0 = b.f0::INT WHERE a.f%1$d IS DISTINCT FROM b.f%1$d::%2$s"
                                     .formatted(i, TYPES.get(i).split("=")[1].replace("FLOAT", "REAL"));
-                    assertThat(sql.queries().answer(query, 3).rows())
-                            .as(TYPES.get(i))
-                            .isEmpty();
+                    List<String> different = new ArrayList<>();
+                    sql.momentQueries()
+                            .run(
+                                    query,
+                                    tables.moment(tables.all()),
+                                    List.of("typed", "text"),
+                                    row -> different.add(new String(row, UTF_8)));
+                    assertThat(different).as(TYPES.get(i)).isEmpty();
                 }
             }
         }

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.duckdb.DuckDBColumnType;
 import org.duckdb.DuckDBDataChunkReader;
 import org.duckdb.DuckDBFunctions;
@@ -51,6 +52,7 @@ public final class KernelCalls implements AutoCloseable {
 
     private final Map<String, Program> programs = new HashMap<>();
     private final long maxValueBytes;
+    private final boolean buildsLargeTexts;
     private volatile Runnable checkCanceled = () -> {};
     private volatile @Nullable SqlFailure failure;
     private volatile @Nullable SessionCaller session;
@@ -62,7 +64,9 @@ public final class KernelCalls implements AutoCloseable {
 
     private record Program(KernelCalls owner, Term term, List<LogicalType> inputs) {}
 
-    KernelCalls(long maxValueBytes) {
+    /** @param buildsLargeTexts whether Java also concatenates, since DuckDB does not count the memory of that */
+    KernelCalls(long maxValueBytes, boolean buildsLargeTexts) {
+        this.buildsLargeTexts = buildsLargeTexts;
         this.maxValueBytes = maxValueBytes;
     }
 
@@ -86,6 +90,13 @@ public final class KernelCalls implements AutoCloseable {
                 && (call.calls("ARRAY")
                         || callsSession(call)
                         || Kernel.of(call.function()).isPresent());
+    }
+
+    boolean concatenates(Expression value) {
+        return buildsLargeTexts
+                && value instanceof Call call
+                && (call.calls("||") || call.calls("CONCAT"))
+                && call.type().is(LogicalTypeFamily.CHARACTER_STRING);
     }
 
     private static boolean callsSession(Expression value) {
@@ -142,7 +153,7 @@ public final class KernelCalls implements AutoCloseable {
         if (value instanceof Literal literal) {
             Object constant = KernelValues.fromInternal(literal.value(), literal.type());
             return row -> constant;
-        } else if (!isComputable(value)) {
+        } else if (!isComputable(value) && !concatenates(value)) {
             if (!inputs.contains(value)) {
                 inputs.add(value);
             }
@@ -156,13 +167,27 @@ public final class KernelCalls implements AutoCloseable {
             for (int i = 0; i < arguments.length; i++) {
                 arguments[i] = operands.get(i).of(row);
             }
-            if (kernel == null) {
+            if (concatenates(value)) {
+                return concatenated(arguments);
+            } else if (kernel == null) {
                 return callsSession(value) ? callSession(requireNonNull(session), arguments) : Arrays.asList(arguments);
             }
             requireSize(kernel.generatedLength(arguments), maxValueBytes);
             return kernel.evaluate(arguments);
         };
         return isConstant(value) ? once(term) : term;
+    }
+
+    /** The binder has replaced the NULLs that {@code concat} skips. */
+    private @Nullable String concatenated(@Nullable Object[] parts) {
+        StringBuilder text = new StringBuilder();
+        for (Object part : parts) {
+            if (part == null) {
+                return null;
+            }
+            requireSize(text.append(part).length(), maxValueBytes);
+        }
+        return text.toString();
     }
 
     /** A constant is computed when the first row needs it, because it can fail. */

@@ -2,14 +2,20 @@ package io.millrace.sql.plan;
 
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.RecursionNode;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.ScanNode;
+import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.type.NamedType;
+import io.millrace.plan.postgres.Kernel;
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.sql.type.SqlType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -31,7 +37,7 @@ public final class PrintedQuery {
     public PrintedQuery(
             BoundRead query, LogicalNode rows, BiFunction<String, Integer, String> scans, long maxValueBytes) {
 
-        this.kernels = new KernelCalls(maxValueBytes);
+        this.kernels = new KernelCalls(maxValueBytes, buildsLargeTexts(rows, new HashSet<>()));
         List<String> items = new ArrayList<>();
         for (Column column : query.columns()) {
             LogicalType type = NamedType.erased(column.type());
@@ -49,6 +55,22 @@ public final class PrintedQuery {
                     return scans.apply(ReadCatalog.nameOf(scan), scanned.size() - 1);
                 })
                 .query(items, rows, query.order());
+    }
+
+    /** Whether a text can be far larger than the stored ones. */
+    private static boolean buildsLargeTexts(LogicalNode node, Set<SharedNode.Definition> seen) {
+        return node instanceof RecursionNode
+                || node.expressions().stream()
+                        .anyMatch(value -> Scalars.hasCall(
+                                value,
+                                call -> Kernel.of(call.function())
+                                        .filter(kernel ->
+                                                kernel.method().getName().equals("repeat"))
+                                        .isPresent()))
+                || (node instanceof SharedNode reader
+                        && seen.add(reader.definition())
+                        && buildsLargeTexts(reader.definition().root(), seen))
+                || node.inputs().stream().anyMatch(input -> buildsLargeTexts(input, seen));
     }
 
     public String sql() {

@@ -80,6 +80,9 @@ final class ScalarPrinter {
     }
 
     private String builtIn(Call call) {
+        if (kernels.concatenates(call)) {
+            return kernels.print(call, this::print);
+        }
         String name = Scalars.operator(call);
         List<String> operands = map(call.operands(), this::print);
         String list = String.join(", ", operands);
