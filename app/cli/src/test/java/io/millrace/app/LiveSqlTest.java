@@ -99,7 +99,7 @@ class LiveSqlTest {
                                 serving,
                                 "{\"sql\": \"SELECT account, json_build_object('a', ARRAY[1.50]) AS j FROM paid ORDER BY 1\", \"limit\": 1}"))
                 .isEqualTo("""
-                200 {"columns":[{"name":"account","type":"integer"},{"name":"j","type":"json"}],"rows":[[1,{"a":[1.50]}]],"truncated":true}""");
+                200 {"columns":[{"name":"account","type":"integer"},{"name":"j","type":"json"}],"rows":[[1,{"a" : [1.50]}]],"truncated":true}""");
         assertThat(post(serving, "{\"sql\": \"TABLE paid\", \"limit\": 20}")).endsWith("\"truncated\":false}");
         assertThat(post(serving, "{\"sql\": \"SELECT *\\nFROM payd\"}"))
                 .contains("400 ", "unknown_table", "Line 2, column 6", "'paid'");
