@@ -22,9 +22,10 @@ import io.millrace.planner.result.MaintainedTables;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.FlinkEnvironment;
 import io.millrace.rewrite.JavaFunctions;
-import io.millrace.rewrite.PlainTables;
 import io.millrace.rewrite.PlanBuilder;
+import io.millrace.rewrite.Predictions;
 import io.millrace.rewrite.PythonDeclaration;
+import io.millrace.rewrite.SourceTables;
 import io.millrace.rewrite.Tables;
 import java.time.ZoneId;
 import java.util.HashMap;
@@ -32,8 +33,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.flink.table.api.Model;
+import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.ContextResolvedFunction;
+import org.apache.flink.table.catalog.ContextResolvedModel;
 import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.FunctionCatalog;
 import org.apache.flink.table.catalog.ObjectIdentifier;
@@ -46,7 +50,6 @@ import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
-import org.apache.flink.types.ColumnList;
 
 /** What a table environment defines, for the binder of PostgreSQL's dialect. */
 record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implements Catalog {
@@ -87,7 +90,7 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
         private final Map<ObjectIdentifier, Optional<ContextResolvedTable>> tables = new HashMap<>();
         private final Map<ObjectIdentifier, QueryOperation> reads = new HashMap<>();
         private final Map<Optional<ObjectIdentifier>, Optional<ContextResolvedFunction>> functions = new HashMap<>();
-        private final Map<ObjectIdentifier, org.apache.flink.table.api.Model> models = new HashMap<>();
+        private final Map<ObjectIdentifier, Optional<ContextResolvedModel>> models = new HashMap<>();
     }
 
     /** For the first binding of a statement. */
@@ -159,7 +162,7 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
                 && view.getQueryOperation() instanceof BoundOperation bound) {
             return bound;
         }
-        return PlainTables.read(session.flink, table)
+        return SourceTables.read(session.flink, table)
                 .map(QueryOperation.class::cast)
                 .orElseGet(() -> session.flink
                         .sqlQuery("SELECT "
@@ -250,33 +253,27 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
     @Override
     public Optional<Model> model(List<String> path) {
         return session.qualified(path)
-                .filter(name -> resolved.models.containsKey(name)
-                        || session.flink.getCatalogManager().getModel(name).isPresent())
-                .map(name -> new Predictions(
-                        session.flink,
-                        plan,
-                        resolved.models.computeIfAbsent(
-                                name, absent -> session.flink.fromModel(name.asSerializableString()))));
-    }
+                .flatMap(name -> resolved.models.computeIfAbsent(name, session.flink.getCatalogManager()::getModel))
+                .map(model -> new Model() {
+                    @Override
+                    public RowType inputs() {
+                        return Tables.rowType(model.getResolvedModel().getResolvedInputSchema());
+                    }
 
-    /** Flink checks the call, and asks the provider how it predicts. */
-    private record Predictions(FlinkEnvironment flink, PlanBuilder plan, org.apache.flink.table.api.Model model)
-            implements Model {
-        @Override
-        public List<String> inputNames() {
-            return model.getResolvedInputSchema().getColumnNames();
-        }
-
-        @Override
-        public Relation predict(Relation table, List<Integer> features, Map<String, String> options) {
-            RowType type =
-                    new RowType(map(table.columns(), column -> new RowType.RowField(column.toString(), column.type())));
-            return plan.query(model.predict(
-                            flink.createTable(new BoundOperation(flink, type, same -> table)),
-                            ColumnList.of(map(features, type.getFieldNames()::get)),
-                            options)
-                    .getQueryOperation());
-        }
+                    @Override
+                    public Relation predict(Relation table, List<Integer> features, Map<String, String> options) {
+                        RowType outputs =
+                                Tables.rowType(model.getResolvedModel().getResolvedOutputSchema());
+                        return Predictions.of(session.flink, plan, model)
+                                .over(
+                                        table,
+                                        features,
+                                        options,
+                                        map(
+                                                outputs.getFields(),
+                                                field -> context().column(field.getName(), field.getType())));
+                    }
+                });
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.postgres.JsonStrings;
-import io.millrace.plan.postgres.TextType;
 import io.millrace.planner.analysis.PlanAnalysis;
 import io.millrace.planner.analysis.PlanWarnings;
 import io.millrace.planner.analysis.PlannedTables;
@@ -16,16 +15,11 @@ import io.millrace.planner.analysis.SecretNames;
 import io.millrace.planner.analysis.TemporaryFunctions;
 import io.millrace.planner.errors.ErrorTranslation;
 import io.millrace.planner.errors.Names;
-import io.millrace.planner.flinksql.AggregateSyntax;
-import io.millrace.planner.flinksql.ExtraAggregateModule;
 import io.millrace.planner.flinksql.InlineFunctions;
-import io.millrace.planner.flinksql.IntegerAverages;
-import io.millrace.planner.flinksql.PrevSyntax;
-import io.millrace.planner.flinksql.RecursionModule;
-import io.millrace.planner.flinksql.RecursiveSyntax;
-import io.millrace.planner.flinksql.StatementText;
 import io.millrace.planner.flinksql.SyntaxTraps;
 import io.millrace.planner.functions.SourceFunctions;
+import io.millrace.planner.postgres.catalog.DeclaredTable;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.result.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -43,7 +37,6 @@ import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
@@ -61,17 +54,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.table.api.TableResult;
+import org.apache.flink.table.api.SqlParserException;
 import org.apache.flink.table.catalog.GenericInMemoryCatalog;
 import org.apache.flink.table.catalog.ObjectIdentifier;
-import org.apache.flink.table.operations.ExplainOperation;
 import org.apache.flink.table.operations.ModifyOperation;
+import org.apache.flink.table.operations.Operation;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
-import org.apache.flink.table.types.logical.RowType;
 
 /**
- * Flink's table environment in streaming mode, statement by statement. Whatever Flink throws leaves here as a
+ * The catalog and the settings of a script, statement by statement. The {@link FrontEnd} of its dialect resolves each one. Whatever fails leaves here as a
  * {@link SqlError} at its place in the file.
  */
 final class PlanningEnvironment {
@@ -85,22 +78,22 @@ final class PlanningEnvironment {
 
     private final Map<String, SqlStatement> models = new LinkedHashMap<>();
 
-    /** The definitions of the editable tables that are declared as served tables. */
-    private final Map<StatementNames.Name, SqlStatement> editable = new LinkedHashMap<>();
+    /** The editable tables that are declared as served tables, without the options that make them so. */
+    private final Map<StatementNames.Name, CreateTableOperation> editable = new LinkedHashMap<>();
 
     /** The jars that statements brought along. */
     private final Set<String> jars = new LinkedHashSet<>();
 
     private final SecretNames secrets = new SecretNames();
     private final ErrorTranslation errors;
-    private final TemporaryFunctions functions;
+    private final TemporaryFunctions temporaryFunctions;
     private final SourceFunctions sources;
     private final NamedFiles files;
-    private final Dialects dialects;
-    private final ExtraAggregateModule extraAggregates;
-    private final RecursionModule recursions;
+    private final SqlFunctions functions;
     private final ServedCatalog served;
     private final TableAsQuery tablesAsQueries;
+    private final PostgresFrontEnd ofPostgres;
+    private final FrontEnd ofFlink;
     /** The tables that {@link #inserts} create. */
     private final Set<String> created = new LinkedHashSet<>();
     /** The maintained tables among them. */
@@ -120,16 +113,16 @@ final class PlanningEnvironment {
                 declarations,
                 models,
                 new RefusalPlaces(environment, declarations.values())::find);
-        this.functions = new TemporaryFunctions(environment);
+        this.temporaryFunctions = new TemporaryFunctions(environment);
         this.sources = new SourceFunctions(environment, options.libraries(), loader);
         this.files = new NamedFiles(environment, options.files());
-        this.dialects = new Dialects(environment);
-        this.extraAggregates = new ExtraAggregateModule(environment);
-        this.recursions = new RecursionModule(environment);
+        this.functions = new SqlFunctions(environment);
         this.served = new ServedCatalog(environment);
         this.analysis =
                 new PlanAnalysis(environment, served, () -> sources.compiled().classLoader(jars, loader));
         this.tablesAsQueries = new TableAsQuery(environment, served, analysis);
+        this.ofPostgres = new PostgresFrontEnd(this);
+        this.ofFlink = new FlinkFrontEnd(this);
     }
 
     static PlanningEnvironment create(PlannerOptions options) {
@@ -147,13 +140,91 @@ final class PlanningEnvironment {
         return environment;
     }
 
-    Dialects dialects() {
-        return dialects;
+    SqlFunctions functions() {
+        return functions;
     }
 
-    /** Returns whether it was a function in SQL or in Python. */
-    boolean dropFunction(String name) {
-        return dialects.dropFunction(name) || sources.dropPython(name);
+    ServedCatalog served() {
+        return served;
+    }
+
+    NamedFiles files() {
+        return files;
+    }
+
+    SecretNames secrets() {
+        return secrets;
+    }
+
+    TableAsQuery tablesAsQueries() {
+        return tablesAsQueries;
+    }
+
+    FrontEnd frontEnd(SqlStatement statement) {
+        return statement.dialect() == SqlDialect.POSTGRES ? ofPostgres : ofFlink;
+    }
+
+    Optional<SqlStatement> declarationOf(ObjectIdentifier name) {
+        return Optional.ofNullable(declarations.get(String.join(".", name.toList())));
+    }
+
+    /** Whether no {@code USE} has left the database in which a project has its names. */
+    boolean isInProject() {
+        return qualified(List.of("")).startsWith(Definitions.DEFAULT_PATH);
+    }
+
+    /**
+     * False in the catalog in memory, where every table and model is as short-lived as a temporary one. Of a temporary table a plan holds the name only, so
+     * the plan could not run.
+     */
+    boolean hasTemporaryTables() {
+        return environment
+                .getCatalog(String.valueOf(environment.getCurrentCatalog()))
+                .filter(GenericInMemoryCatalog.class::isInstance)
+                .isEmpty();
+    }
+
+    /** Drops what a statement has created, if it exists. */
+    void drop(StatementNames.Name name, SqlStatement create) {
+        if (name.kind() == StatementNames.Kind.FUNCTION
+                && (functions.dropFunction(name.text()) || sources.dropPython(name.text()))) {
+            return;
+        }
+        Statement.Kind kind = switch (create.kind()) {
+            case CREATE_VIEW -> Statement.Kind.VIEW;
+            case CREATE_FUNCTION ->
+                create.hasLeading("SYSTEM") ? Statement.Kind.SYSTEM_FUNCTION : Statement.Kind.FUNCTION;
+            case CREATE_MODEL -> Statement.Kind.MODEL;
+            default -> Statement.Kind.TABLE;
+        };
+        List<String> path = List.of(name.text());
+        environment.executeInternal(ofPostgres.drop(
+                new Statement.Drop(kind, create.hasLeading("TEMPORARY"), true, List.of(path), false), path));
+    }
+
+    /** Runs a step, and gives what it throws a place in the statement. */
+    <T> T placed(SqlStatement statement, Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (Exception
+                | LinkageError
+                | AssertionError e) { // Flink lets checked exceptions of its libraries through.
+            throw errors.translate(e, statement);
+        }
+    }
+
+    /** The error of a statement in Flink's dialect, with the way to the other one if Flink cannot read the statement and PostgreSQL can. */
+    SqlError withSwitch(SqlError error, SqlStatement statement) {
+        boolean isUnreadable = false;
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            isUnreadable |= cause instanceof SqlParserException
+                    || String.valueOf(cause.getMessage()).startsWith("SQL validation failed");
+        }
+        if (statement.dialect() != SqlDialect.FLINK || !isUnreadable || !ofPostgres.accepts(statement)) {
+            return error;
+        }
+        return error.withHint("The statement is valid in PostgreSQL's dialect. To use that, write SET '"
+                + SqlDialect.KEY + "' = 'postgres'; before it.");
     }
 
     Names names() {
@@ -164,36 +235,15 @@ final class PlanningEnvironment {
         return settings.effective();
     }
 
-    /** The statement as the planner takes it, in its dialect, with tables for the files that it names, and aggregates and recursion in its own syntax. */
+    /** The statement as its front end takes it, with tables for the files that it names. */
     SqlStatement withFiles(SqlStatement given) {
         sources.compileJava(given, jars);
-        if (InlineFunctions.isDefinition(given) || given.isPythonFunction() || TypeStatements.covers(given)) {
-            return given;
-        }
-        if (given.dialect() == SqlDialect.POSTGRES) {
-            // A table gets the columns of its file in Flink's dialect.
-            return given.kind() == StatementKind.CREATE_TABLE
-                    ? files.declare(dialects.inFlink(given))
-                    : dialects.inFlink(files.declare(given));
-        }
-        SqlStatement statement = dialects.inFlink(given);
-
-        return RecursiveSyntax.rewrite(
-                recursions,
-                this::typeOf,
-                AggregateSyntax.rewrite(environment, extraAggregates, files.declare(PrevSyntax.rewrite(statement))));
-    }
-
-    private RowType typeOf(SqlStatement query) {
-        try {
-            return (RowType) environment
-                    .sqlQuery(StatementText.of(environment, query))
-                    .getResolvedSchema()
-                    .toSourceRowDataType()
-                    .getLogicalType();
-        } catch (Exception | LinkageError | AssertionError e) { // Flink lets a checked exception of its parser through.
-            throw errors.translate(e, query);
-        }
+        return InlineFunctions.isDefinition(given)
+                        || given.isPythonFunction()
+                        || TypeStatements.covers(given)
+                        || given.declared().isPresent()
+                ? given
+                : frontEnd(given).prepare(given);
     }
 
     /** What a file is that a statement names. */
@@ -211,86 +261,73 @@ final class PlanningEnvironment {
     }
 
     /** Runs a statement that changes catalogs. */
-    void define(SqlStatement given) {
-        try {
-            if (sources.definePython(given) || dialects.define(given)) {
-                return;
-            }
-        } catch (RuntimeException e) {
-            throw errors.translate(e, given);
+    void define(SqlStatement statement) {
+        if (placed(statement, () -> sources.definePython(statement) || functions.define(statement))) {
+            return;
         }
-        SqlStatement statement = MaterializedSyntax.asDropTable(given);
         served.forgetDropped();
-        List<SqlStatement> templates = editableTemplates(statement);
-        templates.forEach(template -> redefine(template, false));
+        List<CreateTableOperation> templates = editableTemplates(statement);
+        templates.forEach(template -> redefine(template, Map.of()));
         try {
-            if (statement.original().isPresent()) {
-                createView(statement);
-            } else if (ServedCatalog.covers(statement)) {
-                declareServed(statement, textOfDefinition(statement));
-            } else if (EditableSyntax.isEditable(statement)
-                    && qualified(List.of("")).startsWith(Definitions.DEFAULT_PATH)
-                    && StatementNames.subject(statement).isPresent()) {
-                execute(EditableSyntax.asTemplate(statement));
-            } else {
-                execute(statement, textOfDefinition(statement));
+            for (Operation operation : placed(statement, () -> operations(statement))) {
+                var unused = placed(statement, () -> run(operation, statement));
             }
         } finally {
-            templates.forEach(template -> redefine(template, true));
+            templates.forEach(template -> redefine(template, EditableSyntax.OPTIONS));
         }
         StatementNames.subject(statement).ifPresent(subject -> editable.remove(subject.name()));
         served.forgetDropped();
         if (statement.bringsJars()) {
             jars.addAll(statement.literalsAfter("JAR"));
         }
-        StatementKind kind = statement.kind();
-        if (statement.hasLeading("FUNCTION") && statement.hasLeading("TEMPORARY")) {
-            functions.note(statement.text());
-        }
-        if (kind == StatementKind.CREATE_TABLE || kind == StatementKind.CREATE_VIEW) {
-            statement
-                    .pathAfter(kind == StatementKind.CREATE_TABLE ? "TABLE" : "VIEW")
-                    .ifPresent(path -> declarations.put(qualified(path.names()), statement));
-        } else if (kind == StatementKind.CREATE_MODEL) {
-            statement.pathAfter("MODEL").ifPresent(path -> models.put(qualified(path.names()), statement));
+        if (statement.kind() == StatementKind.CREATE_TABLE || statement.kind() == StatementKind.CREATE_VIEW) {
+            declarations.put(target(statement), statement);
+        } else if (statement.kind() == StatementKind.CREATE_MODEL) {
+            models.put(target(statement), statement);
         }
     }
 
-    private void createView(SqlStatement header) {
-        try {
-            PostgresView.create(
-                    identifier(header), header, dialects.query(header).orElseThrow());
-        } catch (RuntimeException | LinkageError e) {
-            throw errors.translate(e, header);
+    private List<Operation> operations(SqlStatement statement) {
+        DeclaredTable table = statement.declared().orElse(null);
+        if (table == null) {
+            return frontEnd(statement).definition(statement);
         }
+        var unused = secrets.define(statement);
+        return List.of(new CreateTableOperation(
+                TableDeclarations.identifier(environment, statement),
+                TableDeclarations.resolved(environment, table),
+                false,
+                false));
     }
 
-    /** The answer to {@code SHOW CREATE VIEW} for a view in PostgreSQL's dialect; empty for any other statement. */
-    Optional<String> viewDefinition(SqlStatement show) {
-        return show.pathAfter("VIEW")
-                .filter(path -> show.hasLeading("CREATE") && path.names().size() <= 3)
-                .flatMap(path -> served.table(TableDeclarations.identifier(environment, path)))
-                .flatMap(PostgresView::of)
-                .map(PostgresView::definition);
-    }
-
-    /** Names PostgreSQL's own types in a text that Flink has written. */
-    String withTypeNames(String text) {
-        return TextType.named(text, dialects.types()::name);
+    private Operation run(Operation operation, SqlStatement statement) {
+        if (operation instanceof CreateTableOperation create) {
+            served.declare(TableDeclarations.forFlink(create, statement));
+        } else {
+            environment.executeInternal(operation);
+            temporaryFunctions.note(operation);
+        }
+        return operation;
     }
 
     /** Defines an editable table as the served table that queries read. */
-    void defineEditable(SqlStatement given) {
-        SqlStatement statement = dialects.inFlink(given);
-        declareServed(EditableSyntax.asServed(statement));
+    void defineEditable(SqlStatement statement) {
+        CreateTableOperation template =
+                placed(statement, () -> frontEnd(statement).editable(statement));
+        var unused = placed(statement, () -> run(withOptions(template, EditableSyntax.OPTIONS), statement));
         StatementNames.Name name =
                 StatementNames.subject(statement).orElseThrow().name();
-        editable.put(name, statement);
+        editable.put(name, template);
         declarations.put(qualified(List.of(name.text())), statement);
     }
 
+    private static CreateTableOperation withOptions(CreateTableOperation table, Map<String, String> options) {
+        return new CreateTableOperation(
+                table.getTableIdentifier(), table.getCatalogTable().copy(options), table.isIgnoreIfExists(), false);
+    }
+
     /** The editable tables that a statement copies with LIKE. It must not inherit the options that make them served tables. */
-    private List<SqlStatement> editableTemplates(SqlStatement statement) {
+    private List<CreateTableOperation> editableTemplates(SqlStatement statement) {
         return editable.isEmpty() || statement.kind() != StatementKind.CREATE_TABLE
                 ? List.of()
                 : StatementNames.used(statement).stream()
@@ -300,77 +337,12 @@ final class PlanningEnvironment {
     }
 
     private boolean isEditable(StatementNames.Mention use) {
-        return editable.containsKey(use.name())
-                && qualified(List.of(use.name().text())).startsWith(Definitions.DEFAULT_PATH);
+        return editable.containsKey(use.name()) && isInProject();
     }
 
-    private void redefine(SqlStatement table, boolean isServed) {
-        environment.getCatalogManager().dropTable(identifier(table), true);
-        if (isServed) {
-            declareServed(EditableSyntax.asServed(table));
-        } else {
-            execute(EditableSyntax.asTemplate(table));
-        }
-    }
-
-    private void declareServed(SqlStatement statement) {
-        declareServed(statement, statement.text());
-    }
-
-    private void declareServed(SqlStatement statement, String text) {
-        try {
-            served.declare(statement, text);
-        } catch (Exception | LinkageError | AssertionError e) { // Flink lets a checked exception of its parser through.
-            throw errors.translate(e, statement);
-        }
-    }
-
-    /** Runs a statement whose result is at hand at once; a query is not one. */
-    TableResult execute(SqlStatement statement) {
-        return statement.kind() == StatementKind.SHOW && !statement.hasLeading("COLUMNS")
-                ? served.withAllColumns(() -> execute(statement, statement.text()))
-                : execute(statement, statement.text());
-    }
-
-    /**
-     * The statement without {@code TEMPORARY}, where it is about a table. Of a temporary table a plan holds the name
-     * only, so the plan could not run; in Flink's catalog in memory, every table is as short-lived as a temporary one.
-     * Blanks take the place of the word so that positions in messages hold. (What temporary functions are goes beside
-     * the plan: {@link TemporaryFunctions}.)
-     */
-    private String textOfDefinition(SqlStatement statement) {
-        if (statement.kind() == StatementKind.CREATE_VIEW) {
-            return StatementText.of(environment, statement);
-        }
-        StringBuilder text = new StringBuilder(secrets.define(statement));
-        boolean inMemory = environment
-                .getCatalog(String.valueOf(environment.getCurrentCatalog()))
-                .filter(GenericInMemoryCatalog.class::isInstance)
-                .isPresent();
-        if (inMemory && !statement.hasLeading("VIEW") && !statement.hasLeading("FUNCTION")) {
-            for (SqlToken token : statement.leading("TEMPORARY")) {
-                int start = token.start() - statement.start();
-                text.replace(
-                        start,
-                        start + token.text().length(),
-                        " ".repeat(token.text().length()));
-            }
-        }
-        return text.toString();
-    }
-
-    private TableResult execute(SqlStatement statement, String text) {
-        try {
-            if (statement.plainTable().isPresent()) {
-                return environment.executeInternal(TableDeclarations.resolve(environment, statement, text));
-            } else if (TableDeclarations.mayDifferForFlink(statement)
-                    && environment.getParser().parse(text).get(0) instanceof CreateTableOperation create) {
-                return environment.executeInternal(TableDeclarations.forFlink(create, statement));
-            }
-            return environment.executeSql(text);
-        } catch (Exception | LinkageError | AssertionError e) { // Flink lets a checked exception of its parser through.
-            throw errors.translate(e, statement);
-        }
+    private void redefine(CreateTableOperation table, Map<String, String> options) {
+        environment.getCatalogManager().dropTable(table.getTableIdentifier(), true);
+        served.declare(withOptions(table, options));
     }
 
     /** Forgets the inserts that were validated so far. */
@@ -385,12 +357,8 @@ final class PlanningEnvironment {
         served.forgetDropped();
         return statement.isMaterialized()
                 && new MaterializedSyntax(statement).ifNotExists()
-                && served.table(identifier(statement)).isPresent();
-    }
-
-    private ObjectIdentifier identifier(SqlStatement definition) {
-        return TableDeclarations.identifier(
-                environment, definition.definedPath().orElseThrow());
+                && served.table(TableDeclarations.identifier(environment, statement))
+                        .isPresent();
     }
 
     /** Parses and validates an INSERT, or a CREATE TABLE ... AS, and keeps it for {@link #compile}. */
@@ -418,47 +386,33 @@ final class PlanningEnvironment {
                     maintained.put(target(statement), insert.identity());
                 }
             } else {
-                inserts.add(insert(statement));
+                inserts.add(frontEnd(statement).insert(statement));
             }
-        } catch (Exception | LinkageError | AssertionError e) { // As above.
+        } catch (Exception | LinkageError | AssertionError e) { // See placed.
             throw errors.translate(e, statement);
         }
-    }
-
-    private ModifyOperation insert(SqlStatement statement) {
-        return dialects.query(statement)
-                .map(query -> query.insertInto(TableDeclarations.identifier(
-                        environment, statement.pathAfter("INTO").orElseThrow())))
-                .orElseGet(() -> (ModifyOperation) environment
-                        .getParser()
-                        .parse(StatementText.of(environment, statement))
-                        .get(0));
     }
 
     /** The table of a CREATE TABLE ... AS, which is not filled. */
     void defineTable(SqlStatement statement) {
-        try {
-            createTable(statement);
-        } catch (Exception | LinkageError | AssertionError e) { // As above.
-            throw errors.translate(e, statement);
-        }
+        var unused = placed(statement, () -> createTable(statement));
     }
 
-    private TableAsQuery.Insert createTable(SqlStatement statement) throws Exception {
+    private TableAsQuery.Insert createTable(SqlStatement statement) {
         served.forgetDropped();
-        Optional<PostgresQuery> query = dialects.query(statement);
-        TableAsQuery.Insert insert =
-                query.isPresent() ? tablesAsQueries.create(statement, query.get()) : tablesAsQueries.create(statement);
+        TableAsQuery.Insert insert = frontEnd(statement).createTable(statement);
         declarations.put(target(statement), statement);
         return insert;
     }
 
-    /** The table that an insert fills, as {@code catalog.database.name}. */
+    /** What a statement creates or fills, as {@code catalog.database.name}. */
     private String target(SqlStatement statement) {
-        return (statement.kind() == StatementKind.CREATE_TABLE_AS
-                        ? statement.definedPath()
-                        : statement.pathAfter("INTO"))
-                .map(path -> qualified(path.names()))
+        return (statement.kind() == StatementKind.INSERT ? statement.pathAfter("INTO") : statement.definedPath())
+                .filter(path -> path.names().size() <= 3)
+                .map(path -> String.join(
+                        ".",
+                        TableDeclarations.identifier(environment, statement.dialect(), path.names())
+                                .toList()))
                 .orElse("");
     }
 
@@ -493,18 +447,9 @@ final class PlanningEnvironment {
     }
 
     String explain(SqlStatement statement) {
-        try {
-            return NativePlanner.explain(
-                    environment,
-                    dialects.query(statement)
-                            .map(query -> new ExplainOperation(query.rows()))
-                            .orElseGet(() -> (ExplainOperation) environment
-                                    .getParser()
-                                    .parse(StatementText.of(environment, statement))
-                                    .get(0)));
-        } catch (Exception | LinkageError | AssertionError e) { // As above.
-            throw errors.translate(e, statement);
-        }
+        return placed(
+                statement,
+                () -> NativePlanner.explain(environment, frontEnd(statement).explain(statement)));
     }
 
     private List<SqlWarning> warnings(List<SqlStatement> statements, String planJson, PlannedScript planned) {
@@ -516,11 +461,8 @@ final class PlanningEnvironment {
             QueryText text = new QueryText(statement, declarations.values());
             List<SqlWarning> found = new ArrayList<>();
             text.statements().stream()
-                    .filter(part -> part.dialect() == SqlDialect.FLINK && checked.add(part))
-                    .forEach(part -> {
-                        found.addAll(IntegerAverages.in(environment, part));
-                        found.addAll(SyntaxTraps.in(part));
-                    });
+                    .filter(checked::add)
+                    .forEach(part -> found.addAll(frontEnd(part).warnings(part)));
 
             String table = target(statement);
             if (maintained.containsKey(table)) {
@@ -570,7 +512,7 @@ final class PlanningEnvironment {
                 tables,
                 List.copyOf(places),
                 List.copyOf(jars),
-                functions.calledBy(json),
+                temporaryFunctions.calledBy(json),
                 files,
                 "",
                 List.of(),
@@ -589,8 +531,8 @@ final class PlanningEnvironment {
                 continue;
             }
             try {
-                plan(List.of(insert(statement)));
-            } catch (Exception | LinkageError | AssertionError e) { // As above.
+                plan(List.of(frontEnd(statement).insert(statement)));
+            } catch (Exception | LinkageError | AssertionError e) { // See placed.
                 return errors.translate(e, statement);
             }
         }

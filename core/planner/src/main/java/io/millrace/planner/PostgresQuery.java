@@ -12,8 +12,8 @@ import io.millrace.plan.spec.SortField;
 import io.millrace.planner.flinksql.ViewOrder;
 import io.millrace.planner.postgres.Binder;
 import io.millrace.planner.postgres.BoundQuery;
+import io.millrace.planner.postgres.catalog.DeclaredTable;
 import io.millrace.planner.postgres.catalog.LostOrder;
-import io.millrace.planner.postgres.catalog.PlainTable;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Statement;
@@ -166,13 +166,13 @@ final class PostgresQuery {
     }
 
     /** The table of a materialized view or a {@code CREATE TABLE … AS}, with a key only if it declares one. */
-    PlainTable table() {
+    DeclaredTable table() {
         List<String> key = ((Statement.CreateAs) syntax).key();
         Map<String, String> options = new LinkedHashMap<>(((Statement.CreateAs) syntax).options());
         if (!first.shownBy().isEmpty() && (statement.isMaterialized() || !options.containsKey("connector"))) {
             options.putIfAbsent(ViewOrder.OPTION, first.shownBy());
         }
-        return new PlainTable(
+        return DeclaredTable.of(
                 new RowType(map(
                         type().getFields(),
                         field -> new RowType.RowField(

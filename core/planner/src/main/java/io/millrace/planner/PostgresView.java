@@ -6,8 +6,8 @@ import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.planner.postgres.BoundQuery;
 import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.text.SqlError;
-import io.millrace.planner.text.SqlStatement;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.PlanBuilder;
 import java.util.Map;
@@ -19,7 +19,9 @@ import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.GenericInMemoryCatalog;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.QueryOperationCatalogView;
+import org.apache.flink.table.operations.Operation;
 import org.apache.flink.table.operations.QueryOperationVisitor;
+import org.apache.flink.table.operations.ddl.CreateViewOperation;
 
 /** A plain view in PostgreSQL's dialect, as an entry of Flink's catalog. It reads the tables that are defined where it is used. */
 final class PostgresView extends BoundOperation {
@@ -30,8 +32,7 @@ final class PostgresView extends BoundOperation {
         this.query = query;
     }
 
-    /** @param header the statement in Flink's dialect */
-    static void create(ObjectIdentifier name, SqlStatement header, PostgresQuery query) {
+    static Operation create(ObjectIdentifier name, Statement.Creation creation, PostgresQuery query) {
         PostgresView view = new PostgresView(query);
         CatalogManager catalogs = query.session().flink().getCatalogManager();
         String text = view.definition();
@@ -45,17 +46,17 @@ final class PostgresView extends BoundOperation {
                         text,
                         text,
                         Map.of()));
-        if (header.hasLeading("TEMPORARY")) {
-            catalogs.createTemporaryTable(entry, name, header.hasLeading("IF"));
-        } else if (catalogs.getCatalogOrError(name.getCatalogName()) instanceof GenericInMemoryCatalog) {
-            catalogs.createTable(entry, name, header.hasLeading("IF"));
-        } else {
+        if (!creation.isTemporary()
+                && !(catalogs.getCatalogOrError(name.getCatalogName()) instanceof GenericInMemoryCatalog)) {
             throw SqlError.in(
-                    header,
-                    header.definedPath().orElseThrow().last(),
+                    query.statement(),
+                    query.statement().definedPath().orElseThrow().last(),
                     "Catalog '" + name.getCatalogName() + "' cannot store a view in PostgreSQL's dialect",
                     "Write CREATE TEMPORARY VIEW, or use Flink's dialect.");
         }
+        // A name has one definition in a project, so OR REPLACE has nothing to replace.
+        return new CreateViewOperation(
+                name, catalogs.resolveCatalogView(entry), creation.ifNotExists(), creation.isTemporary());
     }
 
     /** Empty for any other table or view. */

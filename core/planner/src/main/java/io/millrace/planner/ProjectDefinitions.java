@@ -244,7 +244,7 @@ public final class ProjectDefinitions implements ReadDefinitions {
                             : (definition.statements().size() == 1
                                     && create.kind() == StatementKind.CREATE_VIEW
                                     && !configured.contains(create.file())))
-                    && !(PostgresStatements.parse(create) instanceof Statement.Words)
+                    && !(PostgresStatements.parse(create) instanceof Statement.CreateJavaFunction)
                     && create.tokens().stream().noneMatch(token -> STREAMING.contains(token.text()))
                     && definitions.isUnambiguous(name)
                     && uses(definition).stream().allMatch(this::isAvailable);

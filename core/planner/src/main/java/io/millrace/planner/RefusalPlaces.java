@@ -44,7 +44,7 @@ final class RefusalPlaces {
                         declarations.stream()
                                 .filter(view -> view.kind() == StatementKind.CREATE_VIEW && used.contains(view)),
                         Stream.of(statement))
-                .filter(each -> each.whole().dialect() == SqlDialect.FLINK)
+                .filter(each -> each.dialect() == SqlDialect.FLINK)
                 .flatMap(each -> refusalOf(each, statement.isMaterialized()).stream())
                 .filter(refusal::isSameAs)
                 .findFirst()

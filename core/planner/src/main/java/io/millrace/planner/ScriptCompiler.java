@@ -59,7 +59,7 @@ final class ScriptCompiler {
                     apply(environment.withFiles(statement));
                 }
             } catch (SqlError e) {
-                throw environment.dialects().withSwitch(e, statement);
+                throw environment.withSwitch(e, statement);
             }
         }
         if (inserts.isEmpty()) {

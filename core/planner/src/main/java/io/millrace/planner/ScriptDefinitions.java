@@ -142,23 +142,9 @@ final class ScriptDefinitions {
     private void drop(Name name, PlanningEnvironment environment) {
         Definition definition = created.remove(name);
         if (name.kind() == StatementNames.Kind.TYPE) {
-            environment.dialects().dropType(name.text());
-            return;
-        } else if (definition == null
-                || (name.kind() == StatementNames.Kind.FUNCTION && environment.dropFunction(name.text()))) {
-            return;
+            environment.functions().dropType(name.text());
+        } else if (definition != null) {
+            environment.drop(name, definition.create());
         }
-        SqlStatement create = definition.create();
-        String what = switch (name.kind()) {
-            case RELATION -> create.kind() == StatementKind.CREATE_VIEW ? "VIEW" : "TABLE";
-            case FUNCTION -> create.hasLeading("SYSTEM") ? "SYSTEM FUNCTION" : "FUNCTION";
-            case MODEL, TYPE -> name.kind().name();
-        };
-        // Temporary tables and models are created as ordinary ones, see PlanningEnvironment.
-        boolean isTemporary = create.hasLeading("TEMPORARY") && (what.equals("VIEW") || what.endsWith("FUNCTION"));
-        environment
-                .flink()
-                .executeSql("DROP " + (isTemporary ? "TEMPORARY " : "") + what + " IF EXISTS "
-                        + SqlToken.quoted(name.text()));
     }
 }

@@ -9,23 +9,25 @@ import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.analysis.PlannedTables;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.errors.Names;
-import io.millrace.planner.flinksql.StatementText;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.names.SessionNames;
+import io.millrace.planner.postgres.TableText;
+import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.result.PlannedQuery;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.result.SqlResult;
+import io.millrace.planner.tables.FileTables;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlLexer;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.rewrite.FlinkEnvironment;
 import io.millrace.rewrite.OuterOrder;
-import io.millrace.rewrite.Rewrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,10 +37,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.Table;
-import org.apache.flink.table.api.TableResult;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.ResolvedSchema;
-import org.apache.flink.types.Row;
 
 /**
  * Statements one at a time, each seeing what those before it defined: what stands behind a prompt.
@@ -126,39 +126,35 @@ public final class SqlSession {
         definitions.prepare(given, environment);
         List<FileName> files = FileName.in(given.tokens());
         if (given.kind() == StatementKind.SHOW && files.size() == 1) {
-            return new SqlResult.Text(environment.describe(given, files.get(0)).statement());
+            FileTables.Table file = environment.describe(given, files.get(0));
+            return new SqlResult.Text(
+                    given.dialect() == SqlDialect.FLINK
+                            ? file.statement()
+                            : new TableText(UserTypes.NONE)
+                                            .create(file.name(), file.columns(), List.of(), file.options())
+                                    + ";");
         }
         SqlStatement statement = environment.withFiles(given);
-        switch (statement.kind()) {
+        return switch (statement.kind()) {
             case SET -> {
                 if (statement.tokens().size() == 1) {
-                    return settings();
+                    yield settings();
                 }
                 environment.set(statement);
-                return new SqlResult.Done();
+                yield new SqlResult.Done();
             }
             case RESET -> {
                 environment.reset(statement);
-                return new SqlResult.Done();
+                yield new SqlResult.Done();
             }
-            case EXPLAIN -> {
-                return withoutSecrets(environment.explain(statement));
-            }
+            case EXPLAIN -> withoutSecrets(environment.explain(statement));
             case SHOW, DESCRIBE -> {
-                SqlResult result = environment
-                        .viewDefinition(statement)
-                        .map(SqlSession::withoutSecrets)
-                        .orElseGet(() -> show(environment.execute(statement)));
-                if (statement.kind() == StatementKind.DESCRIBE && result instanceof SqlResult.Rows rows) {
-                    result = new SqlResult.Rows(
-                            rows.columns(),
-                            rows.rows().stream()
-                                    .map(row -> row.stream()
-                                            .map(cell -> cell == null ? cell : environment.withTypeNames(cell))
-                                            .toList())
-                                    .toList());
+                SqlResult result = environment.placed(
+                        statement, () -> environment.frontEnd(statement).show(statement));
+                if (result instanceof SqlResult.Text text) {
+                    yield withoutSecrets(text.text());
                 }
-                return files.size() == 1 && result instanceof SqlResult.Rows rows
+                yield files.size() == 1 && result instanceof SqlResult.Rows rows
                         ? new SqlResult.Rows(
                                 rows.columns(),
                                 rows.rows(),
@@ -170,9 +166,13 @@ public final class SqlSession {
             case OTHER -> throw ScriptCompiler.unknown(statement);
             default -> {
                 environment.define(statement);
-                return new SqlResult.Done();
+                yield new SqlResult.Done();
             }
-        }
+        };
+    }
+
+    boolean hasLoadedFlinkPlanner() {
+        return environment.flink().hasLoadedPlanner();
     }
 
     private SqlResult settings() {
@@ -181,27 +181,8 @@ public final class SqlSession {
         return new SqlResult.Rows(List.of("key", "value"), rows);
     }
 
-    private static SqlResult show(TableResult result) {
-        List<String> columns = result.getResolvedSchema().getColumnNames();
-        List<List<String>> rows = new ArrayList<>();
-        // These rows are in memory already: there is nothing to close.
-        result.collect().forEachRemaining(row -> rows.add(values(row)));
-        boolean isText =
-                columns.size() == 1 && rows.size() == 1 && rows.get(0).get(0).indexOf('\n') >= 0;
-        return isText ? withoutSecrets(rows.get(0).get(0)) : new SqlResult.Rows(columns, rows);
-    }
-
     private static SqlResult withoutSecrets(String text) {
         return new SqlResult.Text(SecretOptions.hideInHints(SecretOptions.hideInSql(Secrets.hide(text))));
-    }
-
-    private static List<String> values(Row row) {
-        List<String> values = new ArrayList<>();
-        for (int i = 0; i < row.getArity(); i++) {
-            Object value = row.getField(i);
-            values.add(value == null ? "NULL" : value.toString());
-        }
-        return values;
     }
 
     /** From now on, Millrace's optimizer reports the logical plan of each query and pipeline after each of its passes. */
@@ -278,15 +259,12 @@ public final class SqlSession {
         ObjectIdentifier path =
                 ObjectIdentifier.of("default_catalog", "default_database", "query_" + collection.replace('-', '_'));
         try {
-            PostgresQuery bound = environment.dialects().query(statement).orElse(null);
-            Table query = bound != null
-                    ? flink.createTable(bound.sortedRows())
-                    : flink.sqlQuery(StatementText.of(flink, statement));
+            FrontEnd.Query resolved = environment.frontEnd(statement).query(statement);
+            Table query = resolved.rows();
             List<PlannedTable.Column> columns = query.getResolvedSchema().getColumns().stream()
                     .map(PlannedTables::describe)
                     .toList();
-            OuterOrder outer =
-                    bound != null ? bound.outerOrder() : Rewrites.of(flink).outerOrder(flink, query);
+            OuterOrder outer = resolved.outer();
             Table taken = isSorted ? outer.query() : query;
             // Not a temporary table: a plan holds only the name of one, so it could not be loaded elsewhere.
             flink.getCatalogManager()
@@ -306,7 +284,7 @@ public final class SqlSession {
         } catch (Exception
                 | LinkageError
                 | AssertionError e) { // Flink lets a checked exception of its JSON library through.
-            throw environment.dialects().withSwitch(environment.translate(e, statement), given);
+            throw environment.withSwitch(environment.translate(e, statement), given);
         } finally {
             flink.getCatalogManager().dropTable(path, true);
         }
@@ -359,12 +337,13 @@ public final class SqlSession {
     }
 
     /**
-     * What can stand at the cursor: Flink's own suggestions first, then names and keywords that begin with the word
+     * What can stand at the cursor: in Flink's dialect its own suggestions first, then names and keywords that begin with the word
      * before the cursor.
      *
      * @param cursor offset into {@code text}
      */
-    public List<String> complete(String text, int cursor) {
+    public List<String> complete(String text, int cursor, SqlDialect dialect) {
+        boolean isFlink = dialect == SqlDialect.FLINK;
         definitions.defineAll(environment);
         String before = text.substring(0, cursor);
         int wordStart = cursor;
@@ -375,14 +354,19 @@ public final class SqlSession {
         String prefix = word.toUpperCase(Locale.ROOT);
         TreeSet<String> found = new TreeSet<>();
         Names names = environment.names();
-        Stream.of(names.tables().stream(), columns(names, text), functions(names), KEYWORDS.stream())
+        Stream.of(
+                        names.tables().stream(),
+                        columns(names, text),
+                        isFlink ? functions(names) : new CatalogListing(environment).functions(false).stream(),
+                        KEYWORDS.stream())
                 .flatMap(s -> s)
                 .filter(name -> name.toUpperCase(Locale.ROOT).startsWith(prefix))
                 .forEach(found::add);
         // Flink leaves out what stands before the last dot.
         String qualifier = word.substring(0, word.lastIndexOf('.') + 1);
         List<String> all = new ArrayList<>();
-        flinkHints(text, cursor).forEach(hint -> all.add(hint.startsWith(qualifier) ? hint : qualifier + hint));
+        (isFlink ? flinkHints(text, cursor) : List.<String>of())
+                .forEach(hint -> all.add(hint.startsWith(qualifier) ? hint : qualifier + hint));
         found.removeAll(all);
         all.addAll(found);
         return all;

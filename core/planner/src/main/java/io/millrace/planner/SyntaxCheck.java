@@ -13,7 +13,7 @@ import io.millrace.planner.text.StatementKind;
 import java.util.List;
 import org.apache.flink.table.api.SqlParserException;
 
-/** Parses the statements of a script without running them. Loads Flink's planner. */
+/** Parses the statements of a script without running them. Only Flink's dialect needs its planner. */
 final class SyntaxCheck {
     private SyntaxCheck() {}
 
@@ -50,7 +50,7 @@ final class SyntaxCheck {
         try {
             environment.flink().getParser().parse(statement.text());
         } catch (SqlParserException e) {
-            throw environment.dialects().withSwitch(environment.translate(e, statement), given);
+            throw environment.withSwitch(environment.translate(e, statement), given);
         } catch (Exception e) { // Flink lets a checked exception of its parser through.
             // The syntax is right. The parser also resolves names, which may be defined in other files.
         }

@@ -11,13 +11,11 @@ import io.millrace.plan.expression.Literal;
 import io.millrace.planner.analysis.PlanAnalysis;
 import io.millrace.planner.analysis.RowIdentity;
 import io.millrace.planner.collect.CollectTableFactory;
-import io.millrace.planner.flinksql.StatementText;
 import io.millrace.planner.flinksql.ViewOrder;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.tables.ServedCatalog;
 import io.millrace.planner.tables.TableDeclarations;
 import io.millrace.planner.text.Definitions;
-import io.millrace.planner.text.MaterializedSyntax;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
@@ -44,13 +42,9 @@ import org.apache.flink.table.api.Table;
 import org.apache.flink.table.catalog.CatalogTable;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ObjectIdentifier;
-import org.apache.flink.table.catalog.QueryOperationCatalogView;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.expressions.Expression;
-import org.apache.flink.table.operations.CreateTableASOperation;
 import org.apache.flink.table.operations.ModifyOperation;
-import org.apache.flink.table.operations.Operation;
-import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.BigIntType;
@@ -67,8 +61,7 @@ import org.jspecify.annotations.Nullable;
 final class TableAsQuery {
     private static final String CONNECTOR = "connector";
 
-    private static final ObjectIdentifier TRIAL =
-            ObjectIdentifier.of("default_catalog", "default_database", "table_as_query");
+    static final ObjectIdentifier TRIAL = ObjectIdentifier.of("default_catalog", "default_database", "table_as_query");
 
     private final FlinkEnvironment flink;
     private final ServedCatalog served;
@@ -87,82 +80,32 @@ final class TableAsQuery {
         this.served = served;
     }
 
-    /** Creates the table; what is given back fills it. */
-    Insert create(SqlStatement given) throws Exception {
-        return create(given, (ViewOrder) null);
+    /** Whether a maintained table of this query would have to sort it. An order by event time does not count: it delays rows until the watermark, and stays. */
+    boolean wouldSort(SqlStatement statement, CreateTableOperation create, Table query) {
+        return (statement.isMaterialized()
+                        || !create.getCatalogTable().getOptions().containsKey(CONNECTOR))
+                && !(create.isIgnoreIfExists()
+                        && served.table(create.getTableIdentifier()).isPresent())
+                && analysis.read(trialPlan(query)).nodes().stream().anyMatch(Sort.class::isInstance);
     }
 
-    /** The same for a query in PostgreSQL's dialect. */
-    Insert create(SqlStatement header, PostgresQuery query) throws Exception {
-        SqlStatement statement = header.isMaterialized() ? new MaterializedSyntax(header).asCreateTable() : header;
-        return create(
-                header, TableDeclarations.of(flink, statement, query.table()), flink.createTable(query.rows()), null);
-    }
-
-    /** @param order the clause that was taken out of the statement; null if none was */
-    private Insert create(SqlStatement given, @Nullable ViewOrder order) throws Exception {
-        SqlStatement statement = given.isMaterialized() ? new MaterializedSyntax(given).asCreateTable() : given;
-        Operation operation = parse(statement);
-        if (!(operation instanceof CreateTableASOperation both)) {
-            throw SqlError.in(
-                    statement,
-                    statement.tokens().get(0),
-                    "A stream cannot replace a table",
-                    "Write CREATE TABLE ... AS, without OR REPLACE.");
-        }
-        return create(
-                given,
-                TableDeclarations.forFlink(both.getCreateTableOperation(), given),
-                flink.createTable(both.getChild()),
-                order);
-    }
-
-    /** Flink validates the query twice, which a partitioned argument of a process table function does not survive. Such a query is validated alone. */
-    private Operation parse(SqlStatement statement) {
-        String text = StatementText.of(flink, statement);
-        Optional<String> query = StatementText.queryInPlace(statement)
-                .filter(any -> hasPartitionedArgument(statement.tokens()) && text.equals(statement.text()));
-        if (query.isEmpty()) {
-            return flink.getParser().parse(text).get(0);
-        }
-        String header = text.substring(
-                0, query.get().length() - query.get().stripLeading().length());
-        flink.getCatalogManager()
-                .createTemporaryTable(
-                        new QueryOperationCatalogView((QueryOperation)
-                                flink.getParser().parse(query.get()).get(0)),
-                        TRIAL,
-                        false);
-        try {
-            return flink.getParser()
-                    .parse(header + "SELECT * FROM " + TRIAL.asSerializableString())
-                    .get(0);
-        } finally {
-            flink.getCatalogManager().dropTemporaryView(TRIAL, true);
-        }
-    }
-
-    private static boolean hasPartitionedArgument(List<SqlToken> tokens) {
-        for (int i = 2; i + 2 < tokens.size(); i++) {
-            if (tokens.get(i).isWord("TABLE") && !tokens.get(i - 2).isWord("SESSION")) {
-                int after = i + 2;
-                while (after + 2 < tokens.size() && tokens.get(after).isSymbol(".")) {
-                    after += 2;
-                }
-                if (tokens.get(after).isWord("PARTITION")) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private Insert create(SqlStatement statement, CreateTableOperation create, Table query, @Nullable ViewOrder order)
-            throws Exception {
-        MaterializedSyntax syntax = statement.isMaterialized() ? new MaterializedSyntax(statement) : null;
+    /**
+     * Creates the table; what is given back fills it.
+     *
+     * @param names those of a maintained table's columns
+     * @param shownBy its default order; empty for none
+     */
+    Insert create(
+            SqlStatement statement,
+            CreateTableOperation written,
+            Table query,
+            List<String> names,
+            boolean replaces,
+            String shownBy) {
+        CreateTableOperation create = TableDeclarations.forFlink(written, statement);
         ObjectIdentifier identifier = create.getTableIdentifier();
         String connector = create.getCatalogTable().getOptions().get(CONNECTOR);
-        if (syntax == null && connector != null) {
+        if (!statement.isMaterialized() && connector != null) {
             flink.executeInternal(create);
             // The statement has no place for ON CONFLICT.
             boolean keepsNewest = query.getQueryOperation() instanceof BoundOperation
@@ -183,15 +126,11 @@ final class TableAsQuery {
                     "A materialized table is a served table, and cannot have connector '" + connector + "'",
                     "Remove the option, or write CREATE TABLE ... WITH (...) AS.");
         }
-        List<String> names = create.getCatalogTable().getResolvedSchema().getColumnNames();
-        if (syntax != null) {
-            names = renamed(names, syntax.viewColumns(), statement);
-            if (syntax.replaces()) {
-                flink.getCatalogManager().dropTable(identifier, true);
-                served.forgetDropped();
-            }
+        if (replaces) {
+            flink.getCatalogManager().dropTable(identifier, true);
+            served.forgetDropped();
         }
-        return maintained(create, query, names, statement, order);
+        return maintained(create, query, names, statement, shownBy);
     }
 
     /** A materialized table refuses this clause. {@code CREATE TABLE ... AS} has always accepted it. */
@@ -208,33 +147,8 @@ final class TableAsQuery {
                 .findFirst();
     }
 
-    /** As in PostgreSQL, the list may name only the first columns. */
-    private static List<String> renamed(List<String> columns, List<SqlToken> newNames, SqlStatement statement) {
-        if (newNames.size() > columns.size()) {
-            throw SqlError.in(
-                    statement,
-                    newNames.get(columns.size()),
-                    "The view names " + newNames.size() + " columns, but its query has " + columns.size(),
-                    "Name at most one column for each column of the query.");
-        }
-        List<String> names = new ArrayList<>(columns);
-        for (int i = 0; i < newNames.size(); i++) {
-            SqlToken name = newNames.get(i);
-            if (columns.lastIndexOf(name.value()) >= newNames.size()) {
-                throw SqlError.in(statement, name, "Column '" + name.value() + "' is named twice", "Name all columns.");
-            }
-            names.set(i, name.value());
-        }
-        return names;
-    }
-
     private Insert maintained(
-            CreateTableOperation create,
-            Table query,
-            List<String> names,
-            SqlStatement statement,
-            @Nullable ViewOrder order)
-            throws Exception {
+            CreateTableOperation create, Table query, List<String> names, SqlStatement statement, String shownBy) {
         ObjectIdentifier identifier = create.getTableIdentifier();
         String path = identifier.asSerializableString();
         if (create.isIgnoreIfExists() && served.table(identifier).isPresent()) {
@@ -245,13 +159,7 @@ final class TableAsQuery {
                 .boxed()
                 .toList();
         Plan plan = analysis.read(trialPlan(query));
-        // An order by event time is no Sort node: it delays rows until the watermark, and stays.
-        Optional<ViewOrder> unsorted =
-                plan.nodes().stream().anyMatch(Sort.class::isInstance) ? ViewOrder.of(statement) : Optional.empty();
-        if (unsorted.isPresent()) {
-            return create(unsorted.get().withoutClause(), unsorted.get());
-        }
-        RowIdentity identity = RowIdentity.of(plan, declaredKey, statement.whole(), analysis);
+        RowIdentity identity = RowIdentity.of(plan, declaredKey, statement, analysis);
 
         RowType derived = plan.roots().get(0).outputType();
 
@@ -282,8 +190,7 @@ final class TableAsQuery {
                             (input, ordinal) -> new OrdinalsNode(input.node(), input.columns(), ordinal)))
                     : withOrdinals(query, path);
         }
-        String shownBy =
-                order == null ? "" : order.option(table.getResolvedSchema().getColumnNames(), names);
+
         ResolvedCatalogTable declared = withAlertKey(table, identity, plan, names);
         register(identifier, declared, columns, key, shownBy, statement.isMaterialized());
         ModifyOperation insert = flink.insert(
@@ -379,7 +286,11 @@ final class TableAsQuery {
         List<String> nullable = columns.keySet().stream()
                 .filter(name -> columns.get(name).getLogicalType().isNullable())
                 .toList();
-        served.create(identifier, flink.getCatalogManager().resolveCatalogTable(table), nullable, false);
+        flink.getCatalogManager()
+                .createTable(
+                        ServedCatalog.relaxed(flink.getCatalogManager().resolveCatalogTable(table), nullable),
+                        identifier,
+                        false);
     }
 
     /** The plan of a query into a sink that takes all changes. */

@@ -9,7 +9,10 @@ import io.millrace.planner.text.SqlStatement;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,10 +29,18 @@ class QueryCacheTest {
 
     @Test
     void aQueryIsPlannedAgainOnlyIfItsFileHasOtherColumnsOrItsEntryIsDamaged(@TempDir Path directory) throws Exception {
-        QueryCache cache = new QueryCache(
-                PlannerOptions.defaults().withCacheDirectory(directory).withFiles((path, options) -> {
+        QueryCache cache = new QueryCache(PlannerOptions.defaults()
+                .withCacheDirectory(directory)
+                .withFiles((path, options) -> {
                     looks++;
-                    return new FileTables.Table("a", "(id " + type + ") WITH ('connector' = 'datagen')", List.of(), "");
+                    return new FileTables.Table(
+                            "a",
+                            "(id " + type + ") WITH ('connector' = 'datagen')",
+                            (RowType) LogicalTypeParser.parse(
+                                    "ROW<id " + type + ">", getClass().getClassLoader()),
+                            Map.of("connector", "datagen"),
+                            List.of(),
+                            "");
                 }));
         SqlSession session = new SqlSession(cache.sessionOptions());
         QueryCache.Planning planning = () -> {

@@ -8,6 +8,7 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.result.SqlResult;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import java.util.List;
@@ -182,7 +183,7 @@ class SqlSessionTest {
     }
 
     private List<String> complete(String text, int cursor) {
-        return session.complete(text, cursor);
+        return session.complete(text, cursor, SqlDialect.FLINK);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.rewrite;
 
+import io.millrace.optimizer.logical.Effects;
 import io.millrace.plan.expression.Expression;
 import java.util.List;
 import java.util.function.Supplier;
@@ -13,9 +14,10 @@ import org.apache.flink.table.types.DataType;
  * An expression in a table's definition that was resolved without Flink's planner.
  *
  * @param value refers to the columns by position
+ * @param effects those of the functions that it calls
  * @param parsed resolves the text, for a query in Flink's dialect that reads the table
  */
-public record BoundExpression(Expression value, String sql, Supplier<ResolvedExpression> parsed)
+public record BoundExpression(Expression value, Effects effects, String sql, Supplier<ResolvedExpression> parsed)
         implements ResolvedExpression {
     @Override
     public <R> R accept(ExpressionVisitor<R> visitor) {

@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.InsertConflictStrategy;
 import org.apache.flink.table.api.TableConfig;
 import org.apache.flink.table.api.config.TableConfigOptions;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
+import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.catalog.CatalogManager;
 import org.apache.flink.table.catalog.CatalogStoreHolder;
 import org.apache.flink.table.catalog.FunctionCatalog;
@@ -22,9 +24,11 @@ import org.apache.flink.table.delegation.Parser;
 import org.apache.flink.table.delegation.Planner;
 import org.apache.flink.table.expressions.DefaultSqlFactory;
 import org.apache.flink.table.factories.ApiFactoryUtil;
+import org.apache.flink.table.factories.Factory;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.factories.PlannerFactoryUtil;
 import org.apache.flink.table.factories.TableFactoryUtil;
+import org.apache.flink.table.module.Module;
 import org.apache.flink.table.module.ModuleManager;
 import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.ModifyType;
@@ -124,8 +128,14 @@ public final class FlinkEnvironment extends TableEnvironmentImpl {
         return functionCatalog;
     }
 
-    ModuleManager modules() {
-        return modules;
+    /** That of the catalog or of a module, which takes precedence over the option that names a connector; null if neither has one. */
+    <T extends Factory> @Nullable T factory(
+            Optional<Catalog> catalog, Class<T> kind, Function<Module, Optional<T>> ofModule) {
+        return catalog.flatMap(Catalog::getFactory)
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .or(() -> modules.getFactory(ofModule))
+                .orElse(null);
     }
 
     public void addJar(Path jar) {

@@ -3,10 +3,8 @@ package io.millrace.rewrite;
 import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.spec.AsyncOptions;
 import java.util.function.Predicate;
 import org.apache.flink.table.catalog.ObjectIdentifier;
-import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.QueryOperation;
@@ -19,7 +17,4 @@ public interface Importer {
 
     /** The result refers to columns by position. */
     Expression expression(ResolvedExpression expression);
-
-    /** What the settings say about asynchronous lookups for such changes. */
-    AsyncOptions asyncLookups(ChangelogMode input);
 }

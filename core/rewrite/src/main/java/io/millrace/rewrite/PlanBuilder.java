@@ -59,7 +59,7 @@ public final class PlanBuilder {
     public LogicalPlan build(List<ModifyOperation> inserts, Predicate<ObjectIdentifier> isMaintained) {
         LogicalPlan plan = new LogicalPlan(map(
                 inserts,
-                insert -> PlainTables.write(this, insert, isMaintained)
+                insert -> SinkTables.write(this, insert, isMaintained)
                         .orElseGet(() -> importer().insert(insert, isMaintained))));
         tables.requireScans(plan);
         return plan;

@@ -8,7 +8,10 @@ import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.delegation.Planner;
+import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.operations.QueryOperation;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.RowType;
 
 /** All that needs the classes of Flink's planner, which only the package {@code calcite} can see. */
 public interface Rewrites {
@@ -36,6 +39,9 @@ public interface Rewrites {
 
     /** For the parts of one plan that are written in Flink's dialect. */
     Importer importer(TableEnvironment environment, PlanBuilder plan);
+
+    /** A generated column of PostgreSQL's dialect for Calcite, which needs it to have exactly the column's type. */
+    ResolvedExpression generated(TableEnvironment environment, String sql, RowType input, LogicalType type);
 
     /** A bound query as a leaf of Calcite's trees. */
     QueryOperation leaf(TableEnvironment environment, BoundOperation query);

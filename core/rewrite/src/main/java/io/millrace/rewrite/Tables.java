@@ -19,6 +19,7 @@ import io.millrace.optimizer.logical.UpsertNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.postgres.EventValues;
 import io.millrace.plan.postgres.JsonStrings;
+import io.millrace.plan.spec.AsyncOptions;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.TableColumn;
 import io.millrace.plan.spec.WatermarkDeclaration;
@@ -137,8 +138,21 @@ public final class Tables {
                                 stored.columns(),
                                 (column, source) -> new Assignment(column, source.reference()))),
                 (keys, changes) -> isAsync(connector, map(keys, table.source.rowType()::getFieldIndex))
-                        ? importer.get().asyncLookups(changes)
+                        ? asyncLookups(changes)
                         : null));
+    }
+
+    private AsyncOptions asyncLookups(ChangelogMode changes) {
+        ReadableConfig settings = context.settings();
+        boolean mayReorder = settings.get(ExecutionConfigOptions.TABLE_EXEC_ASYNC_LOOKUP_OUTPUT_MODE)
+                == ExecutionConfigOptions.AsyncOutputMode.ALLOW_UNORDERED;
+        boolean onlyInserts = changes.containsOnly(RowKind.INSERT);
+        return new AsyncOptions(
+                settings.get(ExecutionConfigOptions.TABLE_EXEC_ASYNC_LOOKUP_BUFFER_CAPACITY),
+                settings.get(ExecutionConfigOptions.TABLE_EXEC_ASYNC_LOOKUP_TIMEOUT)
+                        .toMillis(),
+                mayReorder && !onlyInserts && settings.get(ExecutionConfigOptions.TABLE_EXEC_ASYNC_LOOKUP_KEY_ORDERED),
+                !(mayReorder && onlyInserts));
     }
 
     @SuppressWarnings("deprecation") // Connectors still return the older provider.
@@ -220,9 +234,11 @@ public final class Tables {
     }
 
     private Expression expression(ResolvedExpression declared) {
-        return declared instanceof BoundExpression bound
-                ? bound.value()
-                : importer.get().expression(declared);
+        if (declared instanceof BoundExpression bound) {
+            context.effects().include(bound.effects());
+            return bound.value();
+        }
+        return importer.get().expression(declared);
     }
 
     private static String text(ResolvedExpression declared) {

@@ -336,7 +336,7 @@ public final class StatementRunner implements AutoCloseable {
 
     /** What can stand at the cursor. */
     List<String> complete(String text, int cursor) throws InterruptedException {
-        return planner.ask(session -> session.complete(text, cursor));
+        return planner.ask(session -> session.complete(text, cursor, dialect));
     }
 
     @Override

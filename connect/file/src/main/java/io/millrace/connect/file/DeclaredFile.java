@@ -15,10 +15,13 @@ import org.apache.flink.table.types.logical.RowType;
  *
  * @param name what people would call the table: the name of the file without its endings
  * @param body all that stands behind the name: columns and options
+ * @param columns those of the body
+ * @param options those of the body
  * @param doubts what was decided by looks, or left open: sentences for people
  * @param findings how the files are written, in a sentence
  */
-public record DeclaredFile(String name, String body, List<String> doubts, String findings) {
+public record DeclaredFile(
+        String name, String body, RowType columns, Map<String, String> options, List<String> doubts, String findings) {
 
     static DeclaredFile of(String path, String format, FoundTable found, Map<String, String> given) {
         Map<String, String> options = new LinkedHashMap<>();
@@ -29,7 +32,11 @@ public record DeclaredFile(String name, String body, List<String> doubts, String
         options.putAll(found.options());
         options.putAll(given);
         findings.add(0, "format " + format);
-        return new DeclaredFile(nameOf(path), body(found, options), found.doubts(), String.join(", ", findings));
+        RowType columns = new RowType(found.columns().stream()
+                .map(column -> new RowType.RowField(column.name(), column.type()))
+                .toList());
+        return new DeclaredFile(
+                nameOf(path), body(found, options), columns, options, found.doubts(), String.join(", ", findings));
     }
 
     private static String nameOf(String path) {

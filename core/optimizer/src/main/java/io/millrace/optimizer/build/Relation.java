@@ -1,5 +1,6 @@
 package io.millrace.optimizer.build;
 
+import static io.millrace.optimizer.logical.Lists.distinct;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.optimizer.logical.Scalars.FALSE;
@@ -8,9 +9,11 @@ import static io.millrace.optimizer.logical.Scalars.bigint;
 import static io.millrace.optimizer.logical.Scalars.predicate;
 
 import io.millrace.optimizer.logical.Aggregation;
+import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
+import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.TableFunctionNode;
@@ -18,8 +21,11 @@ import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
+import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.JoinType;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
@@ -39,6 +45,29 @@ public record Relation(LogicalNode node, List<Column> columns) {
     /** A new reader of a shared result. */
     public static Relation reading(PlanningContext context, SharedNode.Definition definition, List<Column> columns) {
         return new Relation(new SharedNode(definition, context.copies(columns), columns));
+    }
+
+    /** A value that is a column of the rows keeps its id. */
+    public static Relation selecting(
+            PlanningContext context, LogicalNode rows, List<Expression> values, List<String> names) {
+        Set<Integer> available = rows.ids();
+        List<Assignment> fields = zip(
+                values,
+                names,
+                (value, name) -> value instanceof InputReference reference && available.contains(reference.index())
+                        ? new Assignment(new Column(reference.index(), name, value.type()), value)
+                        : context.assign(name, value));
+        return new Relation(new ProjectNode(rows, distinct(fields)), map(fields, Assignment::column));
+    }
+
+    /** The same with a new id for one column. A generated column can repeat another one, but only one of them is the event time. */
+    public Relation withOwnColumn(PlanningContext context, int position) {
+        List<Assignment> fields = new ArrayList<>(Assignment.identities(columns));
+        fields.set(
+                position,
+                context.assign(
+                        columns.get(position).name(), columns.get(position).reference()));
+        return new Relation(new ProjectNode(node, distinct(fields)), map(fields, Assignment::column));
     }
 
     /** {@code UNNEST} of an array, map or multiset: the fields of an element, and then its position if that is asked for. */

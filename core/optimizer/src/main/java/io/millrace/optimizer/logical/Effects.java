@@ -55,6 +55,12 @@ public final class Effects {
         }
     }
 
+    /** Takes over what was declared while a table's generated columns were bound. */
+    public void include(Effects others) {
+        nondeterministic.addAll(others.nondeterministic);
+        asynchronous.addAll(others.asynchronous);
+    }
+
     public boolean isAsync(FunctionIdentifier function) {
         return function instanceof FunctionIdentifier.Python || asynchronous.contains(function);
     }

@@ -5,6 +5,7 @@ import static io.millrace.optimizer.logical.Scalars.mapChildren;
 import static io.millrace.optimizer.logical.Scalars.operator;
 
 import io.millrace.optimizer.logical.Column;
+import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import java.util.List;
@@ -40,6 +41,11 @@ public final class TimeAttributes {
 
     public static LogicalType regular(LogicalType type) {
         return as(TimestampKind.REGULAR, type);
+    }
+
+    /** A call whose type has this kind. Types that differ only in their kind are equal, so {@link Scalars#withType} would not change it. */
+    public static Expression marked(TimestampKind kind, Expression value) {
+        return value instanceof Call call ? new Call(call.function(), call.operands(), as(kind, call.type())) : value;
     }
 
     /** Gives a processing time its value. */

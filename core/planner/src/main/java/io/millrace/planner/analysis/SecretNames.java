@@ -46,6 +46,22 @@ public final class SecretNames {
 
     /** Records the options of a definition. Returns its text, which has the values of the secrets if it creates a catalog. */
     public String define(SqlStatement statement) {
+        UnaryOperator<String> read = record(statement);
+        return statement.kind() == StatementKind.CREATE_CATALOG
+                ? resolve(statement.text(), reference -> read.apply(reference).replace("'", "''"))
+                : statement.text();
+    }
+
+    /** The same for a {@code CREATE CATALOG} whose options are parsed already. */
+    public Map<String, String> define(SqlStatement statement, Map<String, String> options) {
+        UnaryOperator<String> read = record(statement);
+        Map<String, String> values = new HashMap<>(options);
+        values.replaceAll((key, written) -> resolve(written, read));
+        return values;
+    }
+
+    /** Returns what gives the value of a reference. */
+    private UnaryOperator<String> record(SqlStatement statement) {
         boolean isCatalog = statement.kind() == StatementKind.CREATE_CATALOG;
         Map<String, String> values = new HashMap<>(); // each is read once, since it may be rotated at any time
         UnaryOperator<String> read = reference -> values.computeIfAbsent(reference, Secrets::resolve);
@@ -64,9 +80,7 @@ public final class SecretNames {
                 }
             }
         }
-        return isCatalog
-                ? resolve(statement.text(), reference -> read.apply(reference).replace("'", "''"))
-                : statement.text();
+        return read;
     }
 
     private static String resolve(String text, UnaryOperator<String> read) {

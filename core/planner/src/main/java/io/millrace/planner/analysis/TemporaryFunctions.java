@@ -34,9 +34,8 @@ public final class TemporaryFunctions {
         this.environment = environment;
     }
 
-    /** Takes note of a statement about a temporary function that has run. */
-    public void note(String statement) {
-        Operation operation = environment.getParser().parse(statement).get(0);
+    /** Takes note of any statement that has run. */
+    public void note(Operation operation) {
         if (operation instanceof CreateTempSystemFunctionOperation create) {
             declare(
                     FunctionIdentifier.normalizeName(create.getFunctionName()),

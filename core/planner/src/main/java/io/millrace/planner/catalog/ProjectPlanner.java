@@ -198,22 +198,13 @@ public final class ProjectPlanner {
 
     private SqlStatement declaration(Definition definition, boolean hasWatermark) {
         PlannedTable written = planned(definition);
-        PlannedTable table = hasWatermark
-                ? written
-                : new PlannedTable(
-                        written.identifier(),
-                        written.name(),
-                        false,
-                        written.columns(),
-                        written.primaryKey(),
-                        written.options(),
-                        true,
-                        false);
+        PlannedTable table = hasWatermark ? written : written.withoutEventTime();
         return table.isServed()
                 ? MaintainedTables.statement(table)
                 : Script.of("the declaration of " + table.name(), externalDeclaration(table))
                         .statements()
-                        .get(0);
+                        .get(0)
+                        .declaring(MaintainedTables.declared(table.withoutEventTime(), table.options()));
     }
 
     private PlannedTable planned(Definition definition) {

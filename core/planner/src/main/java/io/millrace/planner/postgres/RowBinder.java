@@ -192,7 +192,7 @@ public record RowBinder(UserTypes types, Map<String, Statement.CreateFunction> f
             return Optional.ofNullable(functions.get(name)).map(function -> {
                 Map<String, Statement.CreateFunction> others = new HashMap<>(functions);
                 others.remove(name);
-                return new Translator(new Defined(types, others, zone, context, namedQueries)).function(function);
+                return new DefinitionBinder(new Defined(types, others, zone, context, namedQueries)).function(function);
             });
         }
     }

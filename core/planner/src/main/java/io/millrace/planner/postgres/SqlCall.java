@@ -148,7 +148,7 @@ final class SqlCall {
             List<Statement.Column> named = zip(
                     source.alias().types(),
                     source.alias().columns().subList(0, source.alias().types().size()),
-                    (type, column) -> new Statement.Column(source.at(), column, type, false, null, ""));
+                    (type, column) -> new Statement.Column(source.at(), column, type, false));
             if (!returnsSet()
                     && new DeclaredTypes(binding.forBody(match.function(), call.at()))
                             .results(definition, named)

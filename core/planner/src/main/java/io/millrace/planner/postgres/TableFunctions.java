@@ -14,10 +14,14 @@ import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.value.Invalid;
+import io.millrace.planner.postgres.value.Type;
+import io.millrace.planner.postgres.value.Value;
 import java.util.List;
 import java.util.Set;
 import org.apache.flink.table.functions.FunctionKind;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeCasts;
 import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
 
 /** Calls of models and of table functions in Java. */
@@ -37,12 +41,27 @@ final class TableFunctions {
                         .error(
                                 "Model '" + name + "' does not exist",
                                 Binding.hintFor(name, binding.catalog.modelNames())));
-        if (call.features().size() != model.inputNames().size()) {
+        if (call.features().size() != model.inputs().getFieldCount()) {
             throw call.model()
                     .at()
                     .error(
                             "DESCRIPTOR must name one column for each input of model '" + name + "'",
-                            "Its inputs are: " + String.join(", ", model.inputNames()) + ".");
+                            "Its inputs are: "
+                                    + String.join(", ", model.inputs().getFieldNames()) + ".");
+        }
+        for (int i = 0; i < call.features().size(); i++) {
+            Value feature = input.column(call.features().get(i));
+            LogicalType wanted = model.inputs().getTypeAt(i);
+            if (!LogicalTypeCasts.supportsImplicitCast(feature.declaredType(), wanted)) {
+                throw call.features()
+                        .get(i)
+                        .at()
+                        .error(
+                                "This column does not fit input '"
+                                        + model.inputs().getFieldNames().get(i) + "' of model '" + name + "'",
+                                "The model takes " + Type.of(wanted) + (wanted.isNullable() ? "" : " NOT NULL")
+                                        + ". Cast the column in a subquery.");
+            }
         }
         Relation rows = model.predict(
                 input.project(binding.context),

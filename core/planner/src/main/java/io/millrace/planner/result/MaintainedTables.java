@@ -1,7 +1,8 @@
 package io.millrace.planner.result;
 
 import io.millrace.optimizer.logical.Scalars;
-import io.millrace.planner.postgres.catalog.PlainTable;
+import io.millrace.plan.spec.WatermarkDeclaration;
+import io.millrace.planner.postgres.catalog.DeclaredTable;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlStatement;
@@ -53,11 +54,11 @@ public final class MaintainedTables {
         return Script.of("the declaration of " + table.name(), declaration(table))
                 .statements()
                 .get(0)
-                .declaring(plain(table));
+                .declaring(declared(table, optionsOfReaders(table)));
     }
 
-    /** Empty if a type is one that only Flink's parser reads. */
-    private static Optional<PlainTable> plain(PlannedTable table) {
+    /** How another script reads a table. Empty if a type is one that only Flink's parser reads. */
+    public static Optional<DeclaredTable> declared(PlannedTable table, Map<String, String> options) {
         RowType row;
         try {
             row = new RowType(table.columns().stream()
@@ -70,16 +71,16 @@ public final class MaintainedTables {
             return Optional.empty();
         }
         String time = table.eventTime();
-        PlainTable.Watermark watermark = time == null
+        WatermarkDeclaration watermark = time == null
                 ? null
-                : new PlainTable.Watermark(
+                : new WatermarkDeclaration(
                         time,
                         Scalars.builtIn("SOURCE_WATERMARK", row.getTypeAt(row.getFieldIndex(time))),
                         "`SOURCE_WATERMARK`()");
         return LogicalTypeChecks.hasNested(
                         row, type -> type.isAnyOf(LogicalTypeRoot.UNRESOLVED, LogicalTypeRoot.STRUCTURED_TYPE))
                 ? Optional.empty()
-                : Optional.of(new PlainTable(row, table.primaryKey(), watermark, optionsOfReaders(table)));
+                : Optional.of(DeclaredTable.of(row, table.primaryKey(), watermark, options));
     }
 
     /** Whether a key column only completes the key: it is stored in the topic, and readers do not see it. */

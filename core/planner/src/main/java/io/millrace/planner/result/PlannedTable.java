@@ -63,6 +63,10 @@ public record PlannedTable(
         METADATA
     }
 
+    public PlannedTable withoutEventTime() {
+        return new PlannedTable(identifier, name, isView, columns, primaryKey, options, isSource, isSink);
+    }
+
     public PlannedTable withOption(String key, String value) {
         Map<String, String> all = new LinkedHashMap<>(options);
         all.put(key, value);

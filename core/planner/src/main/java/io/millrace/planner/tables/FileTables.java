@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.flink.table.types.logical.RowType;
 
 /** Files as tables: what a statement names in quotes where a table is expected, such as {@code FROM 'flights.csv'}. */
 @FunctionalInterface
@@ -32,15 +33,23 @@ public interface FileTables {
      *
      * @param name for people
      * @param body columns and options: all that stands behind the name
+     * @param columns those of the body
+     * @param options those of the body
      * @param doubts what was decided by looks, or left open: sentences for people
      * @param findings how the file is written
      */
-    record Table(String name, String body, List<String> doubts, String findings) {
+    record Table(
+            String name,
+            String body,
+            RowType columns,
+            Map<String, String> options,
+            List<String> doubts,
+            String findings) {
         public Table {
             doubts = List.copyOf(doubts);
         }
 
-        /** The statement, ready to be edited. */
+        /** The statement in Flink's dialect. */
         public String statement() {
             return "CREATE TABLE " + SqlToken.quoted(name) + " " + body + ";";
         }

@@ -2,16 +2,25 @@ package io.millrace.planner.tables;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.postgres.catalog.DeclaredTable;
 import io.millrace.planner.text.FileName;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
+import io.millrace.rewrite.FlinkEnvironment;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.flink.table.api.internal.TableEnvironmentInternal;
+import org.apache.flink.table.catalog.CatalogDatabaseImpl;
+import org.apache.flink.table.catalog.CatalogManager;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.UnresolvedIdentifier;
+import org.apache.flink.table.operations.ddl.CreateDatabaseOperation;
+import org.apache.flink.table.types.logical.RowType;
 
 /**
  * Declares the files that statements name. Each becomes a table, whose name is as long as the string in its place, so that
@@ -21,13 +30,13 @@ import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 public final class NamedFiles {
     private static final Pattern NAMED = Pattern.compile("((?:.*/)?)([A-Za-z_][A-Za-z0-9_]*)\\.([^/]+)");
 
-    private final TableEnvironmentInternal environment;
+    private final FlinkEnvironment environment;
     private final FileTables files;
 
     /** By the table's name in the planner, how it was declared last. */
-    private final Map<String, String> declared = new HashMap<>();
+    private final Map<List<String>, String> declared = new HashMap<>();
 
-    public NamedFiles(TableEnvironmentInternal environment, FileTables files) {
+    public NamedFiles(FlinkEnvironment environment, FileTables files) {
         this.environment = environment;
         this.files = files;
     }
@@ -38,8 +47,10 @@ public final class NamedFiles {
 
     /** The statement with names of tables for those of files; the files are looked at, and declared as they are now. */
     public SqlStatement declare(SqlStatement given) {
-        SqlStatement statement =
-                ColumnlessTable.of(given).map(table -> table.complete(files)).orElse(given);
+        SqlStatement statement = ColumnlessTable.of(given)
+                .filter(table -> given.dialect() == SqlDialect.FLINK)
+                .map(table -> table.complete(files))
+                .orElse(given);
         List<FileName> names = FileName.in(statement.tokens());
         if (names.isEmpty()) {
             return statement;
@@ -47,7 +58,8 @@ public final class NamedFiles {
         Map<SqlToken, String> tables = new HashMap<>();
         Map<String, FileName> taken = new HashMap<>();
         for (FileName name : names) {
-            String table = tableOf(name.literal());
+            List<String> path = pathOf(name.literal(), statement.dialect());
+            String table = "`" + path.get(0) + "`" + (path.size() > 1 ? "." + path.get(1) : "");
             FileName other = taken.putIfAbsent(table, name);
             if (other != null
                     && !(other.path().equals(name.path()) && other.options().equals(name.options()))) {
@@ -58,10 +70,15 @@ public final class NamedFiles {
                         "Declare one of them: SHOW CREATE TABLE "
                                 + name.literal().text() + " shows how.");
             }
-            declare(table, find(statement, name));
+            declare(path, find(statement, name));
             tables.put(name.literal(), table);
         }
         return statement.with(tables);
+    }
+
+    /** The columns of a table that is declared without any; empty for any other, and if they cannot be inferred. */
+    public Optional<RowType> inferredColumns(SqlStatement statement) {
+        return ColumnlessTable.of(statement).flatMap(table -> table.row(files));
     }
 
     /** @throws SqlError at the name, if the file cannot be a table */
@@ -80,34 +97,40 @@ public final class NamedFiles {
         }
     }
 
-    private String tableOf(SqlToken literal) {
+    private List<String> pathOf(SqlToken literal, SqlDialect dialect) {
         String name = literal.text().substring(1, literal.text().length() - 1).replace('`', '_');
         Matcher parts = NAMED.matcher(name);
-        if (parts.matches() && isNoKeyword(parts.group(2))) {
-            return "`" + (parts.group(1) + parts.group(3)).replace('.', '_') + "`." + parts.group(2);
-        }
-        return "`" + name + "`";
+        return parts.matches() && (dialect == SqlDialect.POSTGRES || isNoKeyword(parts.group(2)))
+                ? List.of((parts.group(1) + parts.group(3)).replace('.', '_'), parts.group(2))
+                : List.of(name);
     }
 
     private boolean isNoKeyword(String word) {
         try {
-            environment.getParser().parseIdentifier(word);
+            environment
+                    .getParser()
+                    .parse("DROP TABLE " + word); // which is not run; parseIdentifier would take any keyword
             return true;
-        } catch (RuntimeException e) {
+        } catch (Exception e) { // Flink lets a checked exception of its parser through.
             return false;
         }
     }
 
-    private void declare(String table, FileTables.Table found) {
-        String before = declared.put(table, found.body());
-        if (found.body().equals(before)) {
+    private void declare(List<String> path, FileTables.Table found) {
+        if (found.body().equals(declared.put(path, found.body()))) {
             return;
         }
-        int end = table.indexOf("`.");
-        if (end > 0) {
-            environment.executeSql("CREATE DATABASE IF NOT EXISTS " + table.substring(0, end + 1));
+        CatalogManager catalogs = environment.getCatalogManager();
+        ObjectIdentifier table = catalogs.qualifyIdentifier(UnresolvedIdentifier.of(path));
+        if (path.size() > 1) {
+            environment.executeInternal(new CreateDatabaseOperation(
+                    table.getCatalogName(), table.getDatabaseName(), new CatalogDatabaseImpl(Map.of(), null), true));
         }
-        environment.executeSql("DROP TABLE IF EXISTS " + table);
-        environment.executeSql("CREATE TABLE " + table + " " + found.body());
+        catalogs.dropTable(table, true);
+        catalogs.createTable(
+                TableDeclarations.resolved(
+                        environment, DeclaredTable.of(found.columns(), List.of(), null, found.options())),
+                table,
+                false);
     }
 }

@@ -3,13 +3,9 @@ package io.millrace.planner.tables;
 import io.millrace.optimizer.build.Relation;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.text.Definitions;
-import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
-import io.millrace.planner.text.StatementKind;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.FlinkEnvironment;
-import io.millrace.rewrite.PlainTables;
-import java.util.ArrayList;
+import io.millrace.rewrite.SourceTables;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -45,59 +41,24 @@ public final class ServedCatalog {
         this.catalogs = flink.getCatalogManager();
     }
 
-    /** Whether a {@code CREATE TABLE} has to be run by {@link #declare}. */
-    public static boolean covers(SqlStatement statement) {
-        return statement.kind() == StatementKind.CREATE_TABLE
-                && statement
-                        .optionValue("connector")
-                        .filter(value -> value.value().equals(Definitions.SERVED))
-                        .isPresent();
-    }
-
-    /** Runs the {@code CREATE TABLE} of a served table. A key column that is declared {@code NULL} stays nullable. */
-    public void declare(SqlStatement statement, String text) {
-        CreateTableOperation create = TableDeclarations.resolve(flink, statement, text);
+    /** Creates any table. A served one has its hidden columns hidden. */
+    public void declare(CreateTableOperation create) {
         ObjectIdentifier identifier = create.getTableIdentifier();
-        if (create.isTemporary() || catalogs.getTable(identifier).isPresent()) {
-            flink.executeInternal(create);
-            return;
+        boolean hides = isServed(create)
+                && !create.isTemporary()
+                && catalogs.getTable(identifier).isEmpty();
+        flink.executeInternal(create);
+        if (hides) {
+            hideColumns(identifier);
         }
-        create(identifier, create.getCatalogTable(), declaredNull(statement), create.isIgnoreIfExists());
-        hideColumns(identifier);
     }
 
-    /** The columns whose definition ends with {@code NULL}, and not with {@code NOT NULL}. */
-    private static List<String> declaredNull(SqlStatement statement) {
-        List<String> columns = new ArrayList<>();
-        List<SqlToken> tokens = statement.tokens();
-        String column = "";
-        int parentheses = 0;
-        int angles = 0;
-        for (int i = 1; i + 1 < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
-            parentheses += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
-            if (parentheses != 1) {
-                continue;
-            }
-            SqlToken before = tokens.get(i - 1);
-            boolean opensType =
-                    before.isWord("ROW") || before.isWord("MAP") || before.isWord("ARRAY") || before.isWord("MULTISET");
-            if (token.isSymbol("<") && opensType) {
-                angles++;
-            } else if (token.isSymbol(">") && angles > 0) {
-                angles--;
-            } else if (angles == 0 && (token.isSymbol("(") || token.isSymbol(","))) {
-                column = tokens.get(i + 1).value();
-            } else if (angles == 0 && token.isWord("NULL") && !before.isWord("NOT")) {
-                columns.add(column);
-            }
-        }
-        return columns;
+    public static boolean isServed(CreateTableOperation create) {
+        return Definitions.SERVED.equals(create.getCatalogTable().getOptions().get("connector"));
     }
 
     /** @param nullable columns that may be NULL although they are in the table's key */
-    public void create(
-            ObjectIdentifier identifier, ResolvedCatalogTable table, List<String> nullable, boolean ifNotExists) {
+    public static ResolvedCatalogTable relaxed(ResolvedCatalogTable table, List<String> nullable) {
         ResolvedSchema schema = table.getResolvedSchema();
         List<Column> columns = schema.getColumns().stream()
                 .map(column -> column.isPhysical() && nullable.contains(column.getName())
@@ -110,7 +71,7 @@ public final class ServedCatalog {
                 schema.getPrimaryKey().orElse(null),
                 schema.getIndexes(),
                 schema.getImmutableColumns().orElse(null));
-        catalogs.createTable(new ResolvedCatalogTable(table.getOrigin(), relaxed), identifier, ifNotExists);
+        return new ResolvedCatalogTable(table.getOrigin(), relaxed);
     }
 
     /** From now on, statements that name the table do not see its hidden columns. */
@@ -141,7 +102,7 @@ public final class ServedCatalog {
     /** The same without Flink's planner, until a query in its dialect reads the view. */
     private QueryOperation plainSelection(ObjectIdentifier table, List<String> columns) {
         BoundOperation all =
-                PlainTables.read(flink, catalogs.getTableOrError(table)).orElse(null);
+                SourceTables.read(flink, catalogs.getTableOrError(table)).orElse(null);
         if (all == null) {
             return selection(table, columns);
         }

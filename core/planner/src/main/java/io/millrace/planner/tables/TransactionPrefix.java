@@ -1,8 +1,6 @@
 package io.millrace.planner.tables;
 
 import io.millrace.planner.text.Definitions;
-import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.StatementKind;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -18,12 +16,6 @@ public final class TransactionPrefix {
     private static final Set<String> CONNECTORS = Set.of("kafka", "upsert-kafka", Definitions.SERVED);
 
     private TransactionPrefix() {}
-
-    /** Whether a statement declares a table that {@link #addTo} may change. */
-    public static boolean mayBeMissing(SqlStatement statement) {
-        return statement.kind() == StatementKind.CREATE_TABLE
-                && statement.optionValue(GUARANTEE).isPresent();
-    }
 
     public static CreateTableOperation addTo(CreateTableOperation create) {
         ResolvedCatalogTable table = create.getCatalogTable();

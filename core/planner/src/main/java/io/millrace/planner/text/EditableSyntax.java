@@ -13,7 +13,8 @@ import java.util.Set;
  * query reads it, and stays a plain template for {@code LIKE}. Loads no class of Flink.
  */
 public final class EditableSyntax {
-    private static final String OPTIONS = " WITH ('connector' = '" + Definitions.SERVED + "', 'partitions' = '1')";
+    /** Those with which queries read one. */
+    public static final Map<String, String> OPTIONS = Map.of("connector", Definitions.SERVED, "partitions", "1");
 
     private EditableSyntax() {}
 
@@ -69,15 +70,6 @@ public final class EditableSyntax {
             });
         }
         return used;
-    }
-
-    /** An editable table's definition as that of a served table. Its tokens keep their places in the file. */
-    public static SqlStatement asServed(SqlStatement statement) {
-        SqlStatement template = asTemplate(statement);
-        return template.withInserted(template.end(), OPTIONS)
-                .declaring(statement
-                        .plainTable()
-                        .map(table -> table.withOptions(Map.of("connector", Definitions.SERVED, "partitions", "1"))));
     }
 
     /** An editable table's definition with the {@code NOT ENFORCED} that Flink requires. */

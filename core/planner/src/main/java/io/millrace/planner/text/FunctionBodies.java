@@ -8,7 +8,6 @@ import io.millrace.planner.postgres.catalog.SqlFunction;
 import io.millrace.planner.postgres.syntax.FunctionQuery;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
-import io.millrace.planner.postgres.syntax.StatementParser;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.UserTypes;
 import java.util.LinkedHashSet;
@@ -28,7 +27,7 @@ public final class FunctionBodies {
             return Optional.empty();
         }
         try {
-            return StatementParser.parse(FileSchema.tokensOf(statement)) instanceof Statement.CreateFunction function
+            return statement.syntax() instanceof Statement.CreateFunction function
                     ? Optional.of(function)
                     : Optional.empty();
         } catch (Refusal e) {

@@ -23,14 +23,14 @@ public final class QueryText {
 
     /** @param definitions all tables and views of the script */
     public QueryText(SqlStatement statement, Collection<SqlStatement> definitions) {
-        statements.add(statement.whole());
+        statements.add(statement);
         for (int i = 0; i < statements.size(); i++) {
             SqlStatement user = statements.get(i);
             for (SqlStatement definition : definitions) {
                 boolean isUsed = definition.kind() != StatementKind.CREATE_TABLE_AS
                         && definition.definedName().flatMap(user::identifier).isPresent();
-                if (isUsed && !statements.contains(definition.whole())) {
-                    statements.add(definition.whole());
+                if (isUsed && !statements.contains(definition)) {
+                    statements.add(definition);
                 }
             }
         }

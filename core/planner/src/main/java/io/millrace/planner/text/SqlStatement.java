@@ -1,6 +1,8 @@
 package io.millrace.planner.text;
 
-import io.millrace.planner.postgres.catalog.PlainTable;
+import io.millrace.planner.postgres.catalog.DeclaredTable;
+import io.millrace.planner.postgres.syntax.Statement;
+import io.millrace.planner.postgres.syntax.StatementParser;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -21,16 +23,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SqlStatement {
     private static final List<String> MODIFIERS =
-            List.of("OR", "REPLACE", "ALTER", "TEMPORARY", "SYSTEM", "MATERIALIZED");
+            List.of("OR", "REPLACE", "ALTER", "TEMPORARY", "UNLOGGED", "SYSTEM", "MATERIALIZED");
 
     private final StatementKind kind;
     private final SqlDialect dialect;
     private final SourceText source;
     private final List<SqlToken> tokens;
     private final List<SqlStatement> members;
-    private final @Nullable SqlStatement original;
-    private final @Nullable PlainTable plainTable;
+    private final @Nullable DeclaredTable declared;
     private final @Nullable SourceFiles sourceFiles;
+
+    /** Immutable, so threads that race to set it do no harm. */
+    private @Nullable Statement syntax;
 
     /**
      * @param tokens the statement's tokens, at least one, without the semicolon that ends it
@@ -51,47 +55,41 @@ public final class SqlStatement {
         this.source = source;
         this.tokens = List.copyOf(tokens);
         this.members = List.copyOf(members);
-        this.original = null;
-        this.plainTable = null;
+        this.declared = null;
         this.sourceFiles = null;
     }
 
-    private SqlStatement(
-            SqlStatement text,
-            @Nullable SqlStatement original,
-            @Nullable PlainTable plainTable,
-            @Nullable SourceFiles sourceFiles) {
+    private SqlStatement(SqlStatement text, @Nullable DeclaredTable declared, @Nullable SourceFiles sourceFiles) {
         this.kind = text.kind;
         this.dialect = text.dialect;
         this.source = text.source;
         this.tokens = text.tokens;
         this.members = text.members;
-        this.original = original;
-        this.plainTable = plainTable;
+        this.declared = declared;
         this.sourceFiles = sourceFiles;
     }
 
-    /** Present if this is only the header of a statement in PostgreSQL's dialect: that statement, which has the query. */
-    public Optional<SqlStatement> original() {
-        return Optional.ofNullable(original);
+    /**
+     * What a statement in PostgreSQL's dialect says. It is parsed once.
+     *
+     * @throws Refusal at a syntax error
+     */
+    public Statement syntax() {
+        Statement parsed = syntax;
+        if (parsed == null) {
+            parsed = StatementParser.parse(FileSchema.tokensOf(this));
+            syntax = parsed;
+        }
+        return parsed;
     }
 
-    public SqlStatement asHeaderOf(SqlStatement postgres) {
-        return new SqlStatement(this, postgres, null, null);
+    /** The table of a {@code CREATE TABLE} that Millrace has written. Its text then serves only as a part of the stored SQL. */
+    public Optional<DeclaredTable> declared() {
+        return Optional.ofNullable(declared);
     }
 
-    /** The statement that has the text of the query. */
-    public SqlStatement whole() {
-        return original().orElse(this);
-    }
-
-    /** What a {@code CREATE TABLE} declares, if that is known without Flink's parser. */
-    public Optional<PlainTable> plainTable() {
-        return Optional.ofNullable(plainTable);
-    }
-
-    public SqlStatement declaring(Optional<PlainTable> table) {
-        return new SqlStatement(this, null, table.orElse(null), null);
+    public SqlStatement declaring(Optional<DeclaredTable> table) {
+        return new SqlStatement(this, table.orElse(null), null);
     }
 
     /** The project's files that a {@code CREATE FUNCTION} uses. */
@@ -100,7 +98,7 @@ public final class SqlStatement {
     }
 
     public SqlStatement using(SourceFiles files) {
-        return new SqlStatement(this, null, null, files);
+        return new SqlStatement(this, null, files);
     }
 
     /** Its {@link #text}, with the digest of its source files. */

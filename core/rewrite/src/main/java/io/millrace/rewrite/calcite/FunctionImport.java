@@ -18,13 +18,12 @@ import io.millrace.optimizer.logical.WorkingTableNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.spec.AsyncOptions;
-import io.millrace.plan.spec.CatalogModel;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RecursionFunction;
+import io.millrace.rewrite.Predictions;
 import io.millrace.rewrite.RecursionPart;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.calcite.rel.RelNode;
@@ -39,24 +38,18 @@ import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
-import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.datastream.AsyncDataStream;
-import org.apache.flink.table.api.config.MLPredictRuntimeConfigOptions;
-import org.apache.flink.table.catalog.ResolvedCatalogModel;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.source.VectorSearchTableSource;
 import org.apache.flink.table.functions.BuiltInFunctionDefinitions;
 import org.apache.flink.table.functions.FunctionDefinition;
 import org.apache.flink.table.functions.FunctionKind;
 import org.apache.flink.table.functions.TemporalTableFunction;
-import org.apache.flink.table.ml.AsyncPredictRuntimeProvider;
-import org.apache.flink.table.ml.PredictRuntimeProvider;
 import org.apache.flink.table.planner.calcite.RexModelCall;
 import org.apache.flink.table.planner.functions.bridging.BridgingSqlAggFunction;
 import org.apache.flink.table.planner.functions.sql.ml.SqlVectorSearchTableFunction;
 import org.apache.flink.table.planner.plan.schema.TableSourceTable;
 import org.apache.flink.table.planner.plan.utils.FunctionCallUtil;
-import org.apache.flink.table.planner.plan.utils.MLPredictUtil;
 import org.apache.flink.table.planner.plan.utils.VectorSearchUtil;
 import org.apache.flink.table.planner.plan.utils.WindowUtil;
 import org.apache.flink.table.planner.utils.ShortcutUtils;
@@ -155,41 +148,13 @@ final class FunctionImport {
     private Relation prediction(TableFunctionScan node, Relation input) {
         RexCall call = (RexCall) node.getCall();
         RexModelCall model = (RexModelCall) call.getOperands().get(1);
-        ResolvedCatalogModel declared = model.getContextResolvedModel().getResolvedModel();
-        Map<String, String> options = options(call, 3);
-        boolean offersAsync = model.getModelProvider() instanceof AsyncPredictRuntimeProvider;
-        boolean isAsync = Configuration.fromMap(options)
-                .getOptional(MLPredictRuntimeConfigOptions.ASYNC)
-                .orElse(offersAsync);
-        if (!(isAsync ? offersAsync : model.getModelProvider() instanceof PredictRuntimeProvider)) {
-            throw new PlanningException(
-                    PlanningException.Clause.TABLE_FUNCTION,
-                    "The provider of this model has no " + (isAsync ? "asynchronous" : "synchronous") + " predictions",
-                    "Remove the option 'async'.");
-        }
-        CatalogModel described = new CatalogModel(
-                model.getContextResolvedModel().isAnonymous()
-                        ? null
-                        : model.getContextResolvedModel().getIdentifier(),
-                new CatalogModel.Definition(
-                        trees.plan.tables().columns(declared.getResolvedInputSchema()),
-                        trees.plan.tables().columns(declared.getResolvedOutputSchema()),
-                        new TreeMap<>(declared.getOptions()),
-                        Objects.toString(declared.getComment(), "")));
-        TableFunctionNode.Model target = new TableFunctionNode.Model(
-                described,
-                options,
-                isAsync
-                        ? async(MLPredictUtil.getMergedMLPredictAsyncOptions(options, trees.planner.getTableConfig()))
-                        : null);
-        List<Column> features = input.at(descriptor(call, 2));
         List<RelDataTypeField> fields = node.getRowType().getFieldList();
-        List<Column> results =
-                trees.scalars.columns(fields.subList(input.columns().size(), fields.size()));
-        return new Relation(
-                new TableFunctionNode(
-                        JoinType.INNER, input.node(), target, map(features, Column::reference), results, TRUE),
-                concat(input.columns(), results));
+        return new Predictions(trees.plan, model.getContextResolvedModel(), model.getModelProvider())
+                .over(
+                        input,
+                        descriptor(call, 2),
+                        options(call, 3),
+                        trees.scalars.columns(fields.subList(input.columns().size(), fields.size())));
     }
 
     private TableFunctionNode.Search search(TableFunctionScan node) {

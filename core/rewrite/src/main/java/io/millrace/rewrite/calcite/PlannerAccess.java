@@ -11,19 +11,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.tools.FrameworkConfig;
 import org.apache.calcite.tools.RelBuilder;
+import org.apache.flink.table.api.DataTypes;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.config.OptimizerConfigOptions;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.delegation.Planner;
+import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.planner.calcite.CalciteConfigBuilder;
 import org.apache.flink.table.planner.calcite.FlinkTypeFactory;
 import org.apache.flink.table.planner.delegation.PlannerBase;
+import org.apache.flink.table.planner.expressions.RexNodeExpression;
 import org.apache.flink.table.planner.operations.PlannerQueryOperation;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.RowType;
 
 /** The entry into this package from outside the planner's class loader. */
 public final class PlannerAccess implements Rewrites {
@@ -72,6 +79,21 @@ public final class PlannerAccess implements Rewrites {
     @Override
     public Importer importer(TableEnvironment environment, PlanBuilder plan) {
         return new TreeImport(planner(environment), plan, part -> Optional.empty());
+    }
+
+    @Override
+    public ResolvedExpression generated(TableEnvironment environment, String sql, RowType input, LogicalType type) {
+        PlannerBase planner = planner(environment);
+        RexNodeExpression parsed = (RexNodeExpression) planner.getParser().parseSqlExpression(sql, input, null);
+        RelDataType wanted = planner.getTypeFactory().createFieldTypeFromLogicalType(type);
+        RexNode value = parsed.getRexNode();
+        return value.getType().equals(wanted) || FlinkTypeFactory.isTimeIndicatorType(wanted)
+                ? parsed
+                : new RexNodeExpression(
+                        planner.plannerContext().getCluster().getRexBuilder().makeAbstractCast(wanted, value, false),
+                        DataTypes.of(type),
+                        sql,
+                        sql);
     }
 
     @Override

@@ -1,47 +1,29 @@
 package io.millrace.rewrite.calcite;
 
-import static io.millrace.optimizer.logical.Lists.distinct;
 import static io.millrace.optimizer.logical.Lists.map;
-import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Lists.range;
-import static io.millrace.optimizer.logical.Lists.without;
-import static java.util.Objects.requireNonNull;
 
 import io.millrace.optimizer.build.Relation;
-import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.InsertNode;
 import io.millrace.optimizer.logical.PlanningException;
-import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.WatermarkNode;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.spec.CatalogTable;
-import io.millrace.plan.spec.SinkAbility;
-import io.millrace.plan.spec.SinkTable;
-import io.millrace.plan.spec.TableColumn;
-import java.util.ArrayList;
+import io.millrace.rewrite.SinkTables;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.core.TableScan;
 import org.apache.calcite.rex.RexNode;
-import org.apache.flink.table.catalog.ResolvedCatalogTable;
-import org.apache.flink.table.connector.sink.abilities.SupportsWritingMetadata;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.expressions.ResolvedExpression;
-import org.apache.flink.table.planner.connectors.DynamicSinkUtils;
 import org.apache.flink.table.planner.expressions.RexNodeExpression;
-import org.apache.flink.table.planner.plan.abilities.sink.BucketingSpec;
 import org.apache.flink.table.planner.plan.abilities.sink.OverwriteSpec;
-import org.apache.flink.table.planner.plan.abilities.sink.SinkAbilitySpec;
-import org.apache.flink.table.planner.plan.abilities.sink.TargetColumnWritingSpec;
-import org.apache.flink.table.planner.plan.abilities.sink.WritingMetadataSpec;
+import org.apache.flink.table.planner.plan.abilities.sink.RowLevelDeleteSpec;
+import org.apache.flink.table.planner.plan.abilities.sink.RowLevelUpdateSpec;
 import org.apache.flink.table.planner.plan.abilities.source.ReadingMetadataSpec;
 import org.apache.flink.table.planner.plan.nodes.calcite.LogicalSink;
 import org.apache.flink.table.planner.plan.nodes.calcite.LogicalWatermarkAssigner;
@@ -84,17 +66,10 @@ final class TableImport {
         if (node instanceof Project project) {
             return trees.project(project, stored(project.getInput()), null, true);
         } else if (node instanceof LogicalWatermarkAssigner assigner) {
-            // A computed column can repeat another one, but only one of them is the event time.
-            Relation input = stored(assigner.getInput());
-            Column declared = input.columns().get(assigner.rowtimeFieldIndex());
-            Assignment time = trees.context.assign(declared.name(), declared.reference());
-            List<Assignment> fields = new ArrayList<>(Assignment.identities(input.columns()));
-            fields.set(assigner.rowtimeFieldIndex(), time);
-            Relation rows =
-                    new Relation(new ProjectNode(input.node(), distinct(fields)), map(fields, Assignment::column));
+            Relation rows = stored(assigner.getInput()).withOwnColumn(trees.context, assigner.rowtimeFieldIndex());
             return rows.with(new WatermarkNode(
                     rows.node(),
-                    time.column(),
+                    rows.columns().get(assigner.rowtimeFieldIndex()),
                     new RowExpressions(trees, node, rows, null, true).convert(assigner.watermarkExpr())));
         }
         List<Column> columns = trees.scalars.columns(node.getRowType().getFieldList());
@@ -117,59 +92,23 @@ final class TableImport {
 
     @SuppressWarnings("deprecation") // Nothing else has the column list of the INSERT.
     InsertNode.Target target(LogicalSink sink, boolean isMaintained) {
-        ResolvedCatalogTable table = sink.contextResolvedTable().getResolvedTable();
-        RowType consumed = DynamicSinkUtils.createConsumedType(table.getResolvedSchema(), sink.tableSink());
-        List<List<Integer>> written = sink.targetColumns() == null
-                ? List.of()
-                : map(
-                        List.of(sink.targetColumns()),
-                        path -> IntStream.of(path).boxed().toList());
-        List<SinkAbility> abilities =
-                new ArrayList<>(map(List.of(sink.abilitySpecs()), spec -> ability(spec, sink, consumed, written)));
-        Map<String, String> partition = new TreeMap<>(JavaScalaConversionUtil.toJava(sink.staticPartitions()));
-        if (!partition.isEmpty()) {
-            abilities.add(new SinkAbility.Partitioning(partition));
+        if (Stream.of(sink.abilitySpecs())
+                .anyMatch(spec -> spec instanceof RowLevelDeleteSpec || spec instanceof RowLevelUpdateSpec)) {
+            throw new PlanningException(
+                    PlanningException.Clause.INSERT,
+                    "Row-level changes to the table " + sink.contextResolvedTable() + " are not supported",
+                    "Write it with INSERT INTO; a table with a primary key takes updates and deletes from its query.");
         }
-        CatalogTable declared = trees.plan.tables().describe(sink.contextResolvedTable());
-        List<String> shuffled = Boolean.parseBoolean(table.getOptions().get("sink.shuffle-by-partition.enable"))
-                ? without(table.getPartitionKeys(), partition.keySet())
-                : List.of();
-        return new InsertNode.Target(
-                new SinkTable(declared, abilities, written),
-                consumed.getFieldNames(),
-                map(requireNonNull(declared.definition()).primaryKey(), consumed::getFieldIndex),
-                map(shuffled, consumed::getFieldIndex),
-                sink.tableSink()::getChangelogMode,
-                sink.conflictStrategy() == null
-                        ? null
-                        : sink.conflictStrategy().getBehavior().name(),
+        return SinkTables.target(
+                trees.plan,
+                sink.contextResolvedTable(),
+                sink.tableSink(),
+                new SinkTables.Clauses(
+                        sink.targetColumns(),
+                        JavaScalaConversionUtil.toJava(sink.staticPartitions()),
+                        Stream.of(sink.abilitySpecs()).anyMatch(OverwriteSpec.class::isInstance),
+                        sink.conflictStrategy()),
                 isMaintained);
-    }
-
-    private SinkAbility ability(SinkAbilitySpec spec, LogicalSink sink, RowType consumed, List<List<Integer>> written) {
-        if (spec instanceof OverwriteSpec) {
-            return new SinkAbility.Overwrite(true);
-        } else if (spec instanceof BucketingSpec) {
-            return new SinkAbility.Bucketing();
-        } else if (spec instanceof TargetColumnWritingSpec) {
-            return new SinkAbility.TargetColumnWriting(written);
-        } else if (spec instanceof WritingMetadataSpec
-                && sink.tableSink() instanceof SupportsWritingMetadata connector) {
-            List<TableColumn> columns =
-                    trees.plan.tables().columns(sink.contextResolvedTable().getResolvedSchema());
-            return new SinkAbility.WritingMetadata(
-                    matching(
-                            connector.listWritableMetadata().keySet(),
-                            key -> columns.stream()
-                                    .anyMatch(column -> column instanceof TableColumn.Metadata metadata
-                                            && !metadata.isVirtual()
-                                            && metadata.metadataKey().equals(key))),
-                    consumed);
-        }
-        throw new PlanningException(
-                PlanningException.Clause.INSERT,
-                "Row-level changes to the table " + sink.contextResolvedTable() + " are not supported",
-                "Write it with INSERT INTO; a table with a primary key takes updates and deletes from its query.");
     }
 
     Expression expression(ResolvedExpression declared) {

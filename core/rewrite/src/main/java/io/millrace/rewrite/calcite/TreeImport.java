@@ -1,6 +1,5 @@
 package io.millrace.rewrite.calcite;
 
-import static io.millrace.optimizer.logical.Lists.distinct;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Lists.range;
@@ -34,8 +33,6 @@ import io.millrace.optimizer.logical.TimeWindowNode;
 import io.millrace.optimizer.logical.ValuesNode;
 import io.millrace.optimizer.physical.TimeAttributes;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.InputReference;
-import io.millrace.plan.spec.AsyncOptions;
 import io.millrace.rewrite.Importer;
 import io.millrace.rewrite.PlanBuilder;
 import java.math.BigDecimal;
@@ -78,7 +75,6 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.apache.flink.table.catalog.ObjectIdentifier;
-import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.QueryOperation;
@@ -88,7 +84,6 @@ import org.apache.flink.table.planner.plan.nodes.calcite.LogicalSink;
 import org.apache.flink.table.planner.plan.nodes.calcite.LogicalWatermarkAssigner;
 import org.apache.flink.table.planner.plan.optimize.CommonSubGraphBasedOptimizer;
 import org.apache.flink.table.planner.plan.optimize.RelNodeBlock;
-import org.apache.flink.table.planner.plan.utils.LookupJoinUtil;
 import org.apache.flink.table.planner.plan.utils.MatchUtil;
 import org.apache.flink.table.planner.utils.JavaScalaConversionUtil;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -153,11 +148,6 @@ final class TreeImport implements Importer {
     @Override
     public Expression expression(ResolvedExpression expression) {
         return tables.expression(expression);
-    }
-
-    @Override
-    public AsyncOptions asyncLookups(ChangelogMode input) {
-        return FunctionImport.async(LookupJoinUtil.getMergedAsyncOptions(null, planner.getTableConfig(), input));
     }
 
     /** Flink checks hints, and finds the tables that they name, only on the way into an optimizer. */
@@ -291,17 +281,9 @@ final class TreeImport implements Importer {
 
     /** A value that is a column of the rows keeps its id. */
     Relation select(LogicalNode rows, List<Expression> values, List<String> names) {
-        Set<Integer> available = rows.ids();
-        List<Assignment> fields = zip(
-                values,
-                names,
-                (value, name) -> value instanceof InputReference reference && available.contains(reference.index())
-                        ? new Assignment(new Column(reference.index(), name, value.type()), value)
-                        : context.assign(name, value));
-        List<Column> columns = map(fields, Assignment::column);
-        return new Relation(
-                new ProjectNode(rows, distinct(fields)).over(rows, Column.ids(timeWindows.withBounds(columns))),
-                columns);
+        Relation selected = Relation.selecting(context, rows, values, names);
+        return selected.with(
+                ((ProjectNode) selected.node()).over(rows, Column.ids(timeWindows.withBounds(selected.columns()))));
     }
 
     private Relation aggregate(Aggregate node, @Nullable Scope outer) {

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.flink.table.api.Table;
 
 /** Files that statements name, by what the connectors find in them. What is doubtful is said once. */
 final class FoundFiles implements FileTables {
@@ -40,6 +41,7 @@ final class FoundFiles implements FileTables {
                 terminal.say(path + ": " + doubt + ".");
             }
         }
-        return new Table(found.name(), found.body(), found.doubts(), found.findings());
+        return new Table(
+                found.name(), found.body(), found.columns(), found.options(), found.doubts(), found.findings());
     }
 }

@@ -94,7 +94,7 @@ public final class ProjectRelationFacts {
         return definitionsOf(relation).stream()
                 .filter(each -> !each.isServed() && !each.isEditable())
                 .findFirst()
-                .map(each -> digest(each.create().whole().tokens().stream()
+                .map(each -> digest(each.create().tokens().stream()
                         .dropWhile(token -> !token.isSymbol("(") && !token.isWord("AS") && !token.isWord("WITH"))
                         .map(SqlToken::text)))
                 .orElse("");

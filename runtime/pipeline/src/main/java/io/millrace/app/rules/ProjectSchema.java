@@ -7,9 +7,7 @@ import io.millrace.planner.postgres.RowBinder;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.SequenceOptions;
 import io.millrace.planner.postgres.syntax.Statement;
-import io.millrace.planner.postgres.syntax.StatementParser;
 import io.millrace.planner.text.Definitions;
-import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
@@ -34,8 +32,7 @@ public record ProjectSchema(
                 if (definition.statements().size() == 1
                         && create.kind() == StatementKind.CREATE_FUNCTION
                         && create.dialect() == SqlDialect.POSTGRES
-                        && StatementParser.parse(FileSchema.tokensOf(create))
-                                instanceof Statement.CreateFunction function) {
+                        && create.syntax() instanceof Statement.CreateFunction function) {
                     functions.put(function.name(), function);
                 }
             } catch (Refusal e) {

@@ -35,7 +35,7 @@ public interface Catalog {
 
     /** A model for {@code ML_PREDICT}. */
     interface Model {
-        List<String> inputNames();
+        RowType inputs();
 
         /** The columns of the table, followed by those of the prediction. */
         Relation predict(Relation table, List<Integer> features, Map<String, String> options);

@@ -1,8 +1,6 @@
 package io.millrace.planner.postgres.syntax;
 
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A column of a {@link TableDefinition}. Only the parsers and the actions of {@code ALTER TABLE} change it. */
@@ -16,6 +14,7 @@ public final class ColumnDefinition {
     Clause metadata = Clause.NONE;
     Clause defaultValue = Clause.NONE;
     boolean isNotNull;
+    boolean saysNull;
     /** Of an identity or serial column. */
     @Nullable
     SequenceOptions sequence;
@@ -70,24 +69,22 @@ public final class ColumnDefinition {
     }
 
     Statement.Column declared() {
-        String inFlink = metadata.tokens().stream()
-                .map(token -> token.kind() == Token.Kind.STRING
-                        ? " '" + token.value().replace("'", "''") + "'"
-                        : " " + token.text().toUpperCase(Locale.ROOT))
-                .collect(Collectors.joining());
         return new Statement.Column(
                 at,
                 name,
                 type.isEmpty() ? null : type.type(),
                 isNotNull || sequence().isPresent(),
+                saysNull,
                 computed.isEmpty() ? null : computed.expression(),
-                inFlink);
+                metadata.isEmpty() ? null : TableParser.metadata(new Tokens(metadata.tokens()), name));
     }
 
     /** @param usualSequence the name that its sequence has unless another is written */
     Clause clause(String usualSequence) {
-        Clause all =
-                Clause.of(Clause.quoted(name), at).then(type).then(metadata).then(isNotNull ? "not null" : "");
+        Clause all = Clause.of(Clause.quoted(name), at)
+                .then(type)
+                .then(metadata)
+                .then(isNotNull ? "not null" : saysNull ? "null" : "");
         if (!computed.isEmpty()) {
             return all.then(type.isEmpty() ? "as (" : "generated always as (")
                     .then(computed)

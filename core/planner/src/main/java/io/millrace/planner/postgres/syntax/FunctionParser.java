@@ -73,8 +73,8 @@ final class FunctionParser {
 
     /** Names and types in parentheses. */
     static List<Statement.Column> columns(Tokens in) {
-        return in.inParentheses(() ->
-                in.list(() -> new Statement.Column(in.peek().at(), in.label(), TypeName.parse(in), false, null, "")));
+        return in.inParentheses(
+                () -> in.list(() -> new Statement.Column(in.peek().at(), in.label(), TypeName.parse(in), false)));
     }
 
     private void parameter() {
@@ -89,8 +89,7 @@ final class FunctionParser {
             type = TypeName.parse(in);
         }
         if (mode.endsWith("out")) {
-            outputs.add(new Statement.Column(
-                    at, name.isEmpty() ? "column" + (outputs.size() + 1) : name, type, false, null, ""));
+            outputs.add(new Statement.Column(at, name.isEmpty() ? "column" + (outputs.size() + 1) : name, type, false));
         }
         if (mode.equals("out")) {
             return;

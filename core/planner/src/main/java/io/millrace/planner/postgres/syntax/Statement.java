@@ -4,16 +4,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A statement that contains expressions or types, or one that is passed on word by word. */
+/** A statement of a file or a session. */
 public sealed interface Statement {
     /** One that ends with a query. */
     sealed interface WithQuery extends Statement {
         Query query();
     }
 
-    /** @param verb the words before the name, such as {@code CREATE TABLE IF NOT EXISTS} */
+    /** The words of a {@code CREATE} besides the kind and the name. */
+    record Creation(boolean replaces, boolean isTemporary, boolean ifNotExists) {
+        static final Creation PLAIN = new Creation(false, false, false);
+    }
+
     record CreateTable(
-            String verb,
+            Span at,
+            Creation creation,
             List<String> path,
             List<Column> columns,
             List<String> key,
@@ -24,22 +29,30 @@ public sealed interface Statement {
 
     /**
      * @param type null if it is that of the expression
-     * @param metadata the clause {@code METADATA}, in Flink's syntax; empty if there is none
+     * @param saysNull whether it has the word {@code NULL}, which lets a key column of a served table be NULL
      */
     record Column(
             Span at,
             String name,
             @Nullable TypeName type,
             boolean isNotNull,
+            boolean saysNull,
             @Nullable Expr computed,
-            String metadata) {}
+            @Nullable Metadata metadata) {
+        public Column(Span at, String name, TypeName type, boolean isNotNull) {
+            this(at, name, type, isNotNull, false, null, null);
+        }
+    }
+
+    record Metadata(String key, boolean isVirtual) {}
 
     record Watermark(Span at, String column, Expr value) {}
 
     /** A view, a materialized view, or {@code CREATE TABLE … AS}. */
     record CreateAs(
             Span at,
-            String verb,
+            Kind kind,
+            Creation creation,
             List<String> path,
             List<String> columns,
             List<String> key,
@@ -47,7 +60,7 @@ public sealed interface Statement {
             Query query)
             implements WithQuery {
         public boolean isStored() {
-            return verb.contains("MATERIALIZED") || verb.contains("TABLE");
+            return kind != Kind.VIEW;
         }
     }
 
@@ -76,16 +89,52 @@ public sealed interface Statement {
     }
 
     record CreateModel(
-            String verb, List<String> path, List<Column> input, List<Column> output, Map<String, String> options)
+            Creation creation, List<String> path, List<Column> input, List<Column> output, Map<String, String> options)
             implements Statement {}
 
     /** @param onConflict the word after {@code ON CONFLICT DO}; empty without that clause */
     record Insert(Span at, List<String> path, List<String> columns, Query query, String onConflict)
             implements WithQuery {}
 
-    /** @param prefix empty, or {@code EXPLAIN} */
-    record Select(String prefix, Query query) implements WithQuery {}
+    /** A query, or the {@code EXPLAIN} of one. */
+    record Select(boolean isExplained, Query query) implements WithQuery {}
 
-    /** One that means the same in both dialects, apart from the quotes and the case of names. */
-    record Words(List<Token> tokens) implements Statement {}
+    /** {@code CREATE FUNCTION name AS 'class'}. */
+    record CreateJavaFunction(
+            Creation creation, boolean isSystem, List<String> path, String className, List<String> jars)
+            implements Statement {}
+
+    record CreateCatalog(Creation creation, String name, Map<String, String> options) implements Statement {}
+
+    record CreateDatabase(Creation creation, List<String> path, Map<String, String> options) implements Statement {}
+
+    record Drop(Kind kind, boolean isTemporary, boolean ifExists, List<List<String>> paths, boolean cascades)
+            implements Statement {}
+
+    /** @param kind a catalog or a database */
+    record Use(Kind kind, List<String> path) implements Statement {}
+
+    record AddJar(String path) implements Statement {}
+
+    /** @param database empty for the current one */
+    record Show(Kind kind, boolean isOnlyUsers, List<String> database) implements Statement {}
+
+    record ShowCreate(Span at, List<String> path) implements Statement {}
+
+    record Describe(Span at, List<String> path) implements Statement {}
+
+    /** {@code SET} or {@code RESET}, which both dialects write alike. */
+    record Setting() implements Statement {}
+
+    /** What a statement is about. */
+    enum Kind {
+        TABLE,
+        VIEW,
+        MATERIALIZED_VIEW,
+        FUNCTION,
+        SYSTEM_FUNCTION,
+        MODEL,
+        DATABASE,
+        CATALOG
+    }
 }

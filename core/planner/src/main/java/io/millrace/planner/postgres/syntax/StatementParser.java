@@ -2,13 +2,9 @@ package io.millrace.planner.postgres.syntax;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Parses one statement. */
 public final class StatementParser {
-    private static final Set<String> COMMON =
-            Set.of("set", "reset", "use", "show", "describe", "desc", "load", "unload", "add", "remove", "drop");
-
     private final List<Token> tokens;
     private final Tokens in;
     private final QueryParser queries;
@@ -26,14 +22,14 @@ public final class StatementParser {
     public static Statement parse(List<Token> tokens) {
         StatementParser parser = new StatementParser(tokens);
         Statement statement = parser.statement();
-        if (!(statement instanceof Statement.Words) && !parser.in.isAtEnd()) {
+        if (!parser.in.isAtEnd()) {
             throw parser.in.unexpected("the end of the statement");
         }
         return statement;
     }
 
     private Statement statement() {
-        if (SchemaParser.parse(tokens).orElse(null) instanceof SchemaStatement.AlterTable alter && !isAlterOfFlink()) {
+        if (SchemaParser.parse(tokens).orElse(null) instanceof SchemaStatement.AlterTable alter) {
             throw alter.at()
                     .error(
                             "Table '" + alter.table() + "' is not created earlier in this file",
@@ -46,47 +42,47 @@ public final class StatementParser {
         } else if (in.is("explain") && in.peek(1).is("insert")) {
             throw in.peek().at().unsupported("EXPLAIN INSERT", "Explain its query, or use 'millrace explain'.");
         } else if (in.accept("explain")) {
-            return new Statement.Select("EXPLAIN ", queries.query());
+            return new Statement.Select(true, queries.query());
         } else if (in.isAny("select", "with", "values", "table", "(")) {
-            return new Statement.Select("", queries.query());
-        } else if (COMMON.stream().anyMatch(in::is)
-                || (in.is("alter")
-                        && tokens.stream()
-                                .noneMatch(token -> token.is("add") || token.is("modify") || token.is("as")))) {
-            return new Statement.Words(tokens);
+            return new Statement.Select(false, queries.query());
         }
-        throw in.peek()
-                .at()
-                .unsupported(
-                        "This statement",
-                        "A file has CREATE TABLE, VIEW, MATERIALIZED VIEW, FUNCTION and MODEL, INSERT INTO, DROP and SET.");
-    }
-
-    /** Flink drops and renames a column without the word COLUMN. */
-    private boolean isAlterOfFlink() {
-        return tokens.stream().anyMatch(token -> token.is("drop") || token.is("rename"))
-                && tokens.stream()
-                        .skip(1)
-                        .noneMatch(token -> token.is("column") || token.is("constraint") || token.is("alter"));
+        return new CatalogParser(in)
+                .statement()
+                .orElseThrow(
+                        () -> in.peek()
+                                .at()
+                                .unsupported(
+                                        "This statement",
+                                        "A file has CREATE TABLE, VIEW, MATERIALIZED VIEW, FUNCTION and MODEL, INSERT INTO, DROP and SET."));
     }
 
     private Statement create() {
         boolean replaces = in.accept("or", "replace");
-        String temporary = in.accept("temporary") ? "TEMPORARY " : "";
+        Span modifier = in.peek().at();
+        boolean isTemporary = in.accept("temporary");
         if (in.accept("materialized", "view")) {
-            return createAs(
-                    "CREATE " + (replaces ? "OR REPLACE " : "") + temporary + "MATERIALIZED VIEW" + existence());
+            Span condition = in.peek().at();
+            Statement.Creation creation = creation(replaces, false);
+            if (isTemporary) {
+                throw modifier.error("A materialized view cannot be TEMPORARY", "Remove this word.");
+            } else if (replaces && creation.ifNotExists()) {
+                throw condition.error("IF NOT EXISTS contradicts OR REPLACE", "Remove one of them.");
+            }
+            return createAs(Statement.Kind.MATERIALIZED_VIEW, creation);
         } else if (in.accept("view")) {
-            // A name has one definition in a project, so there is nothing to replace.
-            return createAs("CREATE " + temporary + "VIEW" + existence());
+            return createAs(Statement.Kind.VIEW, creation(replaces, isTemporary));
         } else if (!replaces && (in.accept("table") || in.accept("unlogged", "table"))) {
-            return table("CREATE " + temporary + "TABLE" + existence());
-        } else if (in.is("system", "function") || in.isAny("catalog", "database")) {
-            return new Statement.Words(tokens);
+            return table(creation(false, isTemporary));
+        } else if (isTemporary && in.accept("system", "function")) {
+            return new CatalogParser(in).javaFunction(creation(replaces, true), true, in.path());
         } else if (in.accept("function")) {
-            return function(replaces);
+            return function(creation(replaces, isTemporary));
         } else if (!replaces && in.accept("model")) {
-            return model("CREATE " + temporary + "MODEL" + existence());
+            return model(creation(false, isTemporary));
+        } else if (!replaces && !isTemporary && in.accept("catalog")) {
+            return new Statement.CreateCatalog(creation(false, false), in.identifier(), TableParser.options(in));
+        } else if (!replaces && !isTemporary && in.accept("database")) {
+            return new Statement.CreateDatabase(creation(false, false), in.path(), TableParser.options(in));
         }
 
         in.refuse("source", "CREATE SOURCE", "Write CREATE TABLE name (…) WITH (connector = 'kafka', …).");
@@ -95,20 +91,21 @@ public final class StatementParser {
         throw in.unexpected("TABLE, VIEW, MATERIALIZED VIEW, FUNCTION or MODEL");
     }
 
-    private String existence() {
-        return in.accept("if", "not", "exists") ? " IF NOT EXISTS" : "";
+    private Statement.Creation creation(boolean replaces, boolean isTemporary) {
+        return new Statement.Creation(replaces, isTemporary, in.accept("if", "not", "exists"));
     }
 
-    private Statement createAs(String verb) {
+    private Statement createAs(Statement.Kind kind, Statement.Creation creation) {
         Span at = in.peek().at();
         List<String> path = in.path();
         List<String> columns = in.optionalNames();
-        return rest(at, verb, path, columns, List.of(), TableParser.options(in));
+        return rest(at, kind, creation, path, columns, List.of(), TableParser.options(in));
     }
 
     private Statement rest(
             Span at,
-            String verb,
+            Statement.Kind kind,
+            Statement.Creation creation,
             List<String> path,
             List<String> columns,
             List<String> key,
@@ -116,7 +113,8 @@ public final class StatementParser {
         in.expect("as");
         Query query = queries.query();
         // A dump fills its materialized views with a later REFRESH.
-        if (!(verb.contains("MATERIALIZED") && in.accept("with", "no", "data")) && in.is("with", "no", "data")) {
+        if (!(kind == Statement.Kind.MATERIALIZED_VIEW && in.accept("with", "no", "data"))
+                && in.is("with", "no", "data")) {
             throw in.peek().at().unsupported("WITH NO DATA", "Remove it: the view is always maintained.");
         }
         in.refuse(
@@ -124,26 +122,32 @@ public final class StatementParser {
                 "EMIT ON WINDOW CLOSE",
                 "Remove it: a query that groups by window_start and window_end of an event time emits each window when it closes.");
         var unused = in.accept("with", "data");
-        return new Statement.CreateAs(at, verb, path, columns, key, options, query);
+        return new Statement.CreateAs(at, kind, creation, path, columns, key, options, query);
     }
 
-    private Statement table(String verb) {
-        Span at = in.peek().at();
-        Statement.CreateTable table = new TableParser(in).create(verb);
+    private Statement table(Statement.Creation creation) {
+        Statement.CreateTable table = new TableParser(in).create(creation);
         return table.columns().isEmpty() && table.watermark() == null && in.is("as")
-                ? rest(at, verb, table.path(), List.of(), table.key(), table.options())
+                ? rest(
+                        table.at(),
+                        Statement.Kind.TABLE,
+                        creation,
+                        table.path(),
+                        List.of(),
+                        table.key(),
+                        table.options())
                 : table;
     }
 
-    private Statement model(String verb) {
+    private Statement model(Statement.Creation creation) {
         return new Statement.CreateModel(
-                verb, in.path(), modelColumns("input"), modelColumns("output"), TableParser.options(in));
+                creation, in.path(), modelColumns("input"), modelColumns("output"), TableParser.options(in));
     }
 
     private List<Statement.Column> modelColumns(String keyword) {
         in.expect(keyword);
-        return in.inParentheses(() -> in.list(() -> new Statement.Column(
-                in.peek().at(), in.identifier(), TypeName.parse(in), in.accept("not", "null"), null, "")));
+        return in.inParentheses(() -> in.list(() ->
+                new Statement.Column(in.peek().at(), in.identifier(), TypeName.parse(in), in.accept("not", "null"))));
     }
 
     private Statement insert() {
@@ -167,13 +171,12 @@ public final class StatementParser {
         return new Statement.Insert(at, path, columns, query, onConflict);
     }
 
-    private Statement function(boolean replaces) {
-        var unused = existence();
+    private Statement function(Statement.Creation creation) {
         Span at = in.peek().at();
         List<String> path = in.path();
         if (!in.accept("(")) {
-            return new Statement.Words(tokens); // a Java class
+            return new CatalogParser(in).javaFunction(creation, false, path);
         }
-        return new FunctionParser(in).function(at, path.get(path.size() - 1), replaces);
+        return new FunctionParser(in).function(at, path.get(path.size() - 1), creation.replaces());
     }
 }

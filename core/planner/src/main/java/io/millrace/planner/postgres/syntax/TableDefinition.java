@@ -42,7 +42,7 @@ public final class TableDefinition {
         in.expect("table");
         unused = in.accept("if", "not", "exists");
         TableParser parser = new TableParser(in);
-        var unusedStatement = parser.create("");
+        var unusedStatement = parser.create(Statement.Creation.PLAIN);
         if (!in.isAtEnd()) {
             throw in.unexpected("the end of the statement");
         }

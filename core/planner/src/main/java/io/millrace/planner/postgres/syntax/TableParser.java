@@ -42,7 +42,8 @@ final class TableParser {
     }
 
     /** Reads from the name on, and stops before {@code AS}. */
-    Statement.CreateTable create(String verb) {
+    Statement.CreateTable create(Statement.Creation creation) {
+        Span at = in.peek().at();
         List<String> path = in.path();
         TableDefinition table = new TableDefinition(
                 new Clause(IntStream.range(-in.position(), 0).mapToObj(in::peek).toList()), path);
@@ -81,7 +82,8 @@ final class TableParser {
 
         table.notices.addAll(notices);
         return new Statement.CreateTable(
-                verb,
+                at,
+                creation,
                 path,
                 table.columns.stream().map(ColumnDefinition::declared).toList(),
                 table.key(),
@@ -172,7 +174,7 @@ final class TableParser {
             } else if (in.isAny("as", "generated", "default")) {
                 value(column);
             } else if (in.is("metadata")) {
-                column.metadata = Clause.read(in, this::metadata);
+                column.metadata = Clause.read(in, () -> metadata(in, column.name));
             } else if (in.accept("not", "null")) {
                 column.isNotNull = true;
             } else if (in.accept("storage") || in.accept("compression")) {
@@ -181,19 +183,18 @@ final class TableParser {
                     && !column.type.isEmpty()
                     && column.type.collation().isEmpty()) {
                 column.type = collatedType(column.type);
-            } else if (!in.accept("null")) {
+            } else if (in.accept("null")) {
+                column.saysNull = true;
+            } else {
                 throw in.unexpected("',' or ')'");
             }
         }
         return column;
     }
 
-    private void metadata() {
+    static Statement.Metadata metadata(Tokens in, String column) {
         in.expect("metadata");
-        if (in.accept("from")) {
-            var unused = in.string();
-        }
-        var unused = in.accept("virtual");
+        return new Statement.Metadata(in.accept("from") ? in.string() : column, in.accept("virtual"));
     }
 
     private void value(ColumnDefinition column) {

@@ -1,7 +1,13 @@
 package io.millrace.planner;
 
+import static io.millrace.optimizer.logical.Lists.concat;
+
+import io.millrace.plan.spec.TableColumn;
+import io.millrace.plan.spec.WatermarkDeclaration;
 import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.flinksql.KernelModule;
+import io.millrace.planner.postgres.DefinitionBinder;
+import io.millrace.planner.postgres.catalog.DeclaredTable;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
@@ -13,42 +19,50 @@ import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.rewrite.FlinkEnvironment;
-import java.util.Optional;
+import java.util.List;
+import java.util.stream.Stream;
 
-/** Prepares statements of either dialect: it translates PostgreSQL's definitions, binds its queries, and inlines the functions that are written in SQL. */
-final class Dialects {
+/** The functions in SQL and the types that statements of either dialect have defined. */
+final class SqlFunctions {
     private final FlinkEnvironment flink;
     private final InlineFunctions functions;
-    private final PostgresStatements postgres;
+
     private final KernelModule kernels = new KernelModule();
 
     private UserTypes types = UserTypes.NONE;
 
     private PostgresFunctions ofPostgres = PostgresFunctions.NONE;
 
-    Dialects(FlinkEnvironment flink) {
+    SqlFunctions(FlinkEnvironment flink) {
         this.flink = flink;
         this.functions = new InlineFunctions(flink);
-        this.postgres = new PostgresStatements(this::session);
     }
 
-    /** @param given any statement but the definition of a function in SQL */
-    SqlStatement inFlink(SqlStatement given) {
-
-        SqlStatement statement =
-                given.dialect() == SqlDialect.POSTGRES ? postgres.translate(given) : functions.expand(given);
+    /** A statement in Flink's dialect with the bodies of functions in place of their calls. */
+    SqlStatement expand(SqlStatement given) {
+        SqlStatement statement = functions.expand(given);
         kernels.declare(statement.tokens(), flink);
         statement.members().forEach(member -> kernels.declare(member.tokens(), flink));
         return statement;
     }
 
-    private FlinkCatalog.Session session() {
+    FlinkCatalog.Session session() {
         return FlinkCatalog.Session.of(flink, functions, ofPostgres, types);
     }
 
-    /** Empty unless the statement is the header of a query in PostgreSQL's dialect. */
-    Optional<PostgresQuery> query(SqlStatement statement) {
-        return statement.original().map(original -> new PostgresQuery(original, session()));
+    /** Lets Flink's dialect read a table's generated columns and its watermark. */
+    void declareKernels(DeclaredTable table) {
+        Stream.concat(
+                        table.columns().stream()
+                                .filter(TableColumn.Computed.class::isInstance)
+                                .map(column -> ((TableColumn.Computed) column).text()),
+                        Stream.ofNullable(table.watermark()).map(WatermarkDeclaration::text))
+                .forEach(text -> kernels.declare(SqlLexer.tokens(text, 0), flink));
+    }
+
+    /** In lower case. */
+    List<String> names() {
+        return concat(functions.all().keySet(), ofPostgres.byName().keySet());
     }
 
     /** Runs a statement if it creates or drops a function in SQL or a type; returns whether it did. */
@@ -98,7 +112,8 @@ final class Dialects {
                             "Call it in a view, and read that."));
         } else {
             try {
-                addInline(postgres.function(statement));
+                addInline(PostgresStatements.placed(
+                        statement, () -> new DefinitionBinder(FlinkCatalog.of(session())).function(definition)));
             } catch (SqlError e) {
                 if (!dependsOnCaller(statement, definition)) {
                     throw e;
@@ -147,10 +162,5 @@ final class Dialects {
     boolean dropFunction(String name) {
         ofPostgres = ofPostgres.without(name);
         return functions.drop(name);
-    }
-
-    /** The error of a statement, which names the other dialect if the statement is valid there. */
-    SqlError withSwitch(SqlError error, SqlStatement statement) {
-        return postgres.withSwitch(error, statement);
     }
 }
