@@ -14,6 +14,8 @@ import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.CatalogModel;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.Input;
+import io.millrace.plan.spec.TableColumn;
+import io.millrace.plan.spec.WatermarkDeclaration;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,7 +71,13 @@ public final class CanonicalText {
         } else if (value instanceof CatalogModel model && model.definition() != null) {
             CatalogModel.Definition definition = model.definition();
             return of(List.of(definition.input(), definition.output(), OptionMeaning.of(definition.options())));
-        } else if (value instanceof FunctionIdentifier && !(value instanceof FunctionIdentifier.BuiltIn)) {
+        } else if (value instanceof TableColumn.Computed column) {
+            return of(column.name()); // a node of the plan has its expression
+        } else if (value instanceof WatermarkDeclaration watermark) {
+            return ofComponents(watermark, Set.of("text"));
+        } else if (value instanceof FunctionIdentifier.BuiltIn function) {
+            return ofComponents(function, Set.of("syntax"));
+        } else if (value instanceof FunctionIdentifier) {
             return of(List.of(value.toString(), userCode));
         } else if (value instanceof Record parts) {
             return ofComponents(parts, Set.of());
