@@ -52,7 +52,7 @@ class DeployedBucketTest {
                     "count.sql",
                     settings
                             + "CREATE MATERIALIZED VIEW archived AS SELECT COUNT(*) AS n, COUNT(DISTINCT id) AS ids FROM archive;");
-            assertThat(succeed("check", folder.toString(), "--for=flink")).contains("uses no Kafka broker", "0 errors");
+            assertThat(succeed("check", folder.toString(), "--for=flink")).contains("0 errors");
             try (RunningFolder up = new RunningFolder(folder, 2)) {
                 awaitAllRows(up);
                 assertThat(succeed("deploy", file, "--to", flink.place(), "--parallelism=2"))

@@ -95,7 +95,12 @@ class QueryMemoryTest {
         List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -d " + CAP_KB + " && exec \"$@\"", "sh"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ShortLivedJvm.OPTIONS);
-        command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path"), Capped.class.getName()));
+        command.addAll(List.of(
+                "-Xmx256m",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Capped.class.getName()));
         Path output = folder.resolve("output");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
