@@ -56,12 +56,14 @@ public record WriteQuery(Span at, Write.With with, Body body, List<Target> targe
                         binding,
                         Scope.EMPTY,
                         new Query.With(at, with.isRecursive(), with.tables(), new Query.Values(at, List.of())));
-        return switch (body) {
-            case Queried queried -> queried(binding, new QueryBinder(binding, outer), queried);
-            case Selected(var values, var from, var where) ->
-                selected(binding, outer, new FromBinder(binding, outer, false).bind(from), values, where);
-            case OfGiven given -> selected(binding, outer, given(binding, given), given.values, given.where);
-        };
+        if (body instanceof Queried queried) {
+            return queried(binding, new QueryBinder(binding, outer), queried);
+        } else if (body instanceof Selected rows) {
+            return selected(
+                    binding, outer, new FromBinder(binding, outer, false).bind(rows.from), rows.values, rows.where);
+        }
+        OfGiven given = (OfGiven) body;
+        return selected(binding, outer, given(binding, given), given.values, given.where);
     }
 
     private Block queried(Binding binding, QueryBinder queries, Queried source) {

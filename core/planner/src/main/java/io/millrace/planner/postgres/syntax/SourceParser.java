@@ -136,7 +136,9 @@ final class SourceParser {
                 table.at(),
                 rows,
                 false,
-                alias.name() == null ? new Source.Alias(table.path().getLast(), List.of(), List.of()) : alias);
+                alias.name() == null
+                        ? new Source.Alias(table.path().get(table.path().size() - 1), List.of(), List.of())
+                        : alias);
     }
 
     /** If a call is next whose first argument is a name: how far ahead the token after that name is. */

@@ -164,7 +164,7 @@ final class WriteParser {
         var unused = isRow && in.accept("row");
         List<Part<Expr>> values = isRow ? row() : List.of(value());
         if (values.size() != columns.size()) {
-            throw columns.getFirst().at().error("number of columns does not match number of values", null);
+            throw columns.get(0).at().error("number of columns does not match number of values", null);
         }
         return IntStream.range(0, columns.size())
                 .mapToObj(i -> new Write.Assignment(columns.get(i), values.get(i)))
