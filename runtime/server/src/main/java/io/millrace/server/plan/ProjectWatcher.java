@@ -17,6 +17,7 @@ import io.millrace.server.project.SqlFolder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ public final class ProjectWatcher {
     private final RemotePipelines elsewhere;
     private final ProjectPlans plans;
     private final RetainedLayers layout;
-    private final EarlierScripts earlier = EarlierScripts.load();
+
     private final Consumer<SqlFolder.Change> onFileChange;
     private final Map<String, ProjectFile> files = new TreeMap<>();
     private final Map<String, Reported> reported = new LinkedHashMap<>();
@@ -234,8 +235,10 @@ public final class ProjectWatcher {
 
     private boolean hasStateAsOnePipeline(ProjectFile file) {
         Script script = file.script();
+        String pipeline = ProjectFiles.pipelineName(file.path());
         return script != null
-                && earlier.ranAsOnePipeline(project.states(), ProjectFiles.pipelineName(file.path()), script);
+                && Files.isDirectory(project.states().root().resolve(pipeline))
+                && EarlierScripts.load().ranAsOnePipeline(project.states(), pipeline, script);
     }
 
     private static SqlFile decode(Path file, ByteBuffer content) {
