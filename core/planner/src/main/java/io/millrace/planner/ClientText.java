@@ -1,16 +1,16 @@
 package io.millrace.planner;
 
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
-import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
-import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.SchemaParser;
 import io.millrace.planner.postgres.syntax.SchemaStatement;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.StatementParser;
 import io.millrace.planner.postgres.syntax.TableDefinition;
-import io.millrace.planner.postgres.syntax.Token;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;

@@ -5,7 +5,7 @@ import static io.millrace.optimizer.logical.Lists.map;
 import io.millrace.planner.postgres.Binder;
 import io.millrace.planner.postgres.DefinitionBinder;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
-import io.millrace.planner.postgres.syntax.Lexer;
+import io.millrace.planner.postgres.lexer.Lexer;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.StatementParser;

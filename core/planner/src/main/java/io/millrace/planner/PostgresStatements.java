@@ -1,6 +1,6 @@
 package io.millrace.planner;
 
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;

@@ -11,7 +11,7 @@ import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.errors.Names;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.names.SessionNames;
-import io.millrace.planner.postgres.TableText;
+import io.millrace.planner.postgres.value.TableText;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.result.PlannedQuery;
 import io.millrace.planner.result.PlannedScript;

@@ -1,7 +1,7 @@
 package io.millrace.planner.functions;
 
 import io.millrace.planner.flinksql.InlineFunctions;
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.text.SqlDialect;

@@ -1,9 +1,9 @@
 package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
-import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;

@@ -5,9 +5,9 @@ import static io.millrace.optimizer.logical.Lists.zip;
 
 import io.millrace.optimizer.logical.Place;
 import io.millrace.planner.postgres.catalog.Catalog;
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.syntax.Query;
-import io.millrace.planner.postgres.syntax.Refusal;
-import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Functions;

@@ -18,13 +18,14 @@ import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.catalog.Catalog;
+import io.millrace.planner.postgres.catalog.FlinkExpressions.InlineCall;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.catalog.SqlFunction;
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
-import io.millrace.planner.postgres.syntax.Refusal;
-import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Functions;
@@ -90,9 +91,6 @@ final class Binding {
     Obstacles obstacles;
 
     private record Deferred(Rows.Subquery subquery, Supplier<Rows.Subquery> binder) {}
-
-    /** A call of a function that is written in Flink's dialect. */
-    record InlineCall(InlineFunction function, List<Expression> arguments) {}
 
     /** Null unless the statement is a {@link BoundRead}. */
     private final @Nullable ReadInputs inputs;

@@ -15,6 +15,7 @@ import io.millrace.plan.spec.TableColumn;
 import io.millrace.plan.spec.WatermarkDeclaration;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
+import io.millrace.planner.postgres.catalog.FlinkExpressions;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Statement;
@@ -169,7 +170,7 @@ public final class DefinitionBinder {
 
     private static String print(Binding binding, Value value, List<Field> columns) {
         return new FlinkExpressions(
-                        binding,
+                        binding.inlineCalls,
                         position -> FlinkText.quoted(columns.get(position).name()))
                 .print(value.expression());
     }
@@ -267,7 +268,7 @@ public final class DefinitionBinder {
                         ? BuiltIns.choice(anyNull, Literals.of(null, result.type()), result)
                         : result)
                 .expression();
-        String sql = new FlinkExpressions(binding, InlineFunction::placeholder).print(bound);
+        String sql = new FlinkExpressions(binding.inlineCalls, InlineFunction::placeholder).print(bound);
         return new InlineFunction(
                 function.name(),
                 values.stream().map(value -> value.type().flink()).toList(),

@@ -3,9 +3,9 @@ package io.millrace.planner.postgres;
 import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.optimizer.logical.Column;
+import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
-import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.value.Value;
 import java.util.List;
 import java.util.Locale;

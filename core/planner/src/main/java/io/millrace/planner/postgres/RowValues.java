@@ -5,9 +5,9 @@ import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.planner.postgres.catalog.FunctionMatch;
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.syntax.Expr;
-import io.millrace.planner.postgres.syntax.Refusal;
-import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.FlinkText;

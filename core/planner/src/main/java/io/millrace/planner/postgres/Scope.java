@@ -4,9 +4,9 @@ import static io.millrace.optimizer.logical.Lists.concat;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Scalars.readsAny;
 
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.syntax.Expr;
-import io.millrace.planner.postgres.syntax.Refusal;
-import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.value.Value;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.millrace.planner.postgres;
 import static io.millrace.optimizer.logical.Lists.zip;
 
 import io.millrace.planner.postgres.catalog.Catalog;
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
-import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Source;
-import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.Write;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Invalid;

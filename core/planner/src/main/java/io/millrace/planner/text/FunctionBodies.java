@@ -5,8 +5,8 @@ import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.planner.postgres.catalog.FunctionMatch;
 import io.millrace.planner.postgres.catalog.SqlFunction;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.FunctionQuery;
-import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.UserTypes;

@@ -1,6 +1,6 @@
 package io.millrace.planner.text;
 
-import io.millrace.planner.postgres.syntax.Lexer;
+import io.millrace.planner.postgres.lexer.Lexer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

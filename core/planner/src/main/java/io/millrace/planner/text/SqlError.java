@@ -3,7 +3,7 @@ package io.millrace.planner.text;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.SecretOptions;
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** A SQL text that cannot be planned, with its place in the user's file. */

@@ -1,6 +1,6 @@
 package io.millrace.planner.text;
 
-import io.millrace.planner.postgres.syntax.Token;
+import io.millrace.planner.postgres.lexer.Token;
 
 /**
  * A word, literal or symbol of SQL text. Comments are no tokens; a hint ({@code /*+ ... *}{@code /}) is.

@@ -1,6 +1,6 @@
 package io.millrace.planner.text;
 
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

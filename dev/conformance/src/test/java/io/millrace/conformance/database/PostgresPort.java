@@ -2,7 +2,7 @@ package io.millrace.conformance.database;
 
 import io.millrace.planner.ProjectDefinitions;
 import io.millrace.planner.ReadDefinitions;
-import io.millrace.planner.postgres.syntax.Lexer;
+import io.millrace.planner.postgres.lexer.Lexer;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
 import io.millrace.planner.postgres.syntax.TypeParser;
 import io.millrace.planner.text.Definitions;

@@ -1,10 +1,10 @@
 package io.millrace.app.foreign;
 
 import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
-import io.millrace.planner.postgres.syntax.Lexer;
-import io.millrace.planner.postgres.syntax.Refusal;
-import io.millrace.planner.postgres.syntax.Token;
 import io.millrace.sql.table.TableNames;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.Statements;

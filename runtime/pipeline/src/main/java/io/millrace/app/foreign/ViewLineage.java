@@ -1,10 +1,10 @@
 package io.millrace.app.foreign;
 
 import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.Expr;
-import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.Query;
-import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.StatementParser;

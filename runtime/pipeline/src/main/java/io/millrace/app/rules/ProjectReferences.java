@@ -1,8 +1,8 @@
 package io.millrace.app.rules;
 
 import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.Reference;
-import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.TableConstraint;
 import io.millrace.planner.postgres.syntax.TableDefinition;
 import io.millrace.planner.text.Definitions;

@@ -4,7 +4,7 @@ import io.millrace.planner.TypeStatements;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.postgres.RowBinder;
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.SequenceOptions;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.text.Definitions;

@@ -1,8 +1,8 @@
 package io.millrace.sql.edit;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.Expr;
-import io.millrace.planner.postgres.syntax.Token;
 import io.millrace.planner.postgres.syntax.Write;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.plan.QuerySyntax;

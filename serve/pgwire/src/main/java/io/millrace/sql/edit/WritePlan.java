@@ -5,10 +5,10 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.range;
 
 import io.millrace.planner.postgres.WriteQuery;
+import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Source;
-import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.Write;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.serve.table.TableColumn;

@@ -14,7 +14,7 @@ import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.expression.Expression;
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.WriteQuery;
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.serve.rights.ViewReads;
 import io.millrace.serve.store.Attribute;

@@ -21,7 +21,7 @@ import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.BoundRead;
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.serve.store.Index;
 import io.millrace.serve.store.Restriction;
 import io.millrace.serve.store.ValueType;

@@ -2,11 +2,11 @@ package io.millrace.sql.plan;
 
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.WriteQuery;
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.syntax.Clause;
-import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.Query;
-import io.millrace.planner.postgres.syntax.Refusal;
-import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.Write;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.text.SqlFailure;

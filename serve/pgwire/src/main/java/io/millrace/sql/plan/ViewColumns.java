@@ -3,7 +3,7 @@ package io.millrace.sql.plan;
 import io.millrace.base.SearchPath;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.BoundRead;
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.text.Statements;

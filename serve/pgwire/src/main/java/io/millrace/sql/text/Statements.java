@@ -1,7 +1,7 @@
 package io.millrace.sql.text;
 
-import io.millrace.planner.postgres.syntax.Lexer;
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.sql.text.Token.Kind;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.millrace.planner.postgres.syntax;
 
+import io.millrace.planner.postgres.lexer.Span;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

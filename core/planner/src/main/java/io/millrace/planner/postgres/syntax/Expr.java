@@ -1,6 +1,8 @@
 package io.millrace.planner.postgres.syntax;
 
 import io.millrace.plan.spec.Exclusion;
+import io.millrace.planner.postgres.lexer.Span;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

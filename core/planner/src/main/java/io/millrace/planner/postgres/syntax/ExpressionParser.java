@@ -1,6 +1,9 @@
 package io.millrace.planner.postgres.syntax;
 
 import io.millrace.plan.spec.Exclusion;
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Span;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Expr.Subquery.Use;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.millrace.planner.postgres.syntax;
 
 import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

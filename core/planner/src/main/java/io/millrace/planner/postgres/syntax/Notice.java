@@ -1,5 +1,7 @@
 package io.millrace.planner.postgres.syntax;
 
+import io.millrace.planner.postgres.lexer.Span;
+
 /**
  * A clause that is accepted, but does less than in PostgreSQL.
  *

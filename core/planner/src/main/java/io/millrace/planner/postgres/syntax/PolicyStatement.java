@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.millrace.base.RowPolicy;
 import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Refusal;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

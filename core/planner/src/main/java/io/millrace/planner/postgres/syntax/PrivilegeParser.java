@@ -3,6 +3,8 @@ package io.millrace.planner.postgres.syntax;
 import io.millrace.base.RowPolicy;
 import io.millrace.base.privileges.Acl;
 import io.millrace.base.privileges.Privilege;
+import io.millrace.planner.postgres.lexer.Span;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement.Scope;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.millrace.planner.postgres.syntax;
 
 import io.millrace.base.RowPolicy;
 import io.millrace.base.privileges.Privilege;
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Refusal;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres.syntax;
 
+import io.millrace.planner.postgres.lexer.Span;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,8 @@
 package io.millrace.planner.postgres.syntax;
 
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Span;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

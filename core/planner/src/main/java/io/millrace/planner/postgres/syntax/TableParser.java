@@ -2,6 +2,8 @@ package io.millrace.planner.postgres.syntax;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.planner.postgres.lexer.Span;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.millrace.planner.postgres.syntax;
 
 import io.millrace.plan.postgres.collation.Collation;
+import io.millrace.planner.postgres.lexer.Span;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

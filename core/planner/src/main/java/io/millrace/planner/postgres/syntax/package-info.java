@@ -1,3 +1,3 @@
-/** PostgreSQL's grammar with the streaming extensions: text to tokens, and tokens to trees. What it does not know is a syntax error. */
+/** PostgreSQL's grammar with the streaming extensions: tokens to trees. What it does not know is a syntax error. */
 @org.jspecify.annotations.NullMarked
 package io.millrace.planner.postgres.syntax;

@@ -4,7 +4,7 @@ import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.postgres.ConversionKernels;
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.math.BigDecimal;
 import java.time.Instant;

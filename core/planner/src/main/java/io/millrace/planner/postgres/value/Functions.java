@@ -2,7 +2,7 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;

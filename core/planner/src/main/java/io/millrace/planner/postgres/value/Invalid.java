@@ -1,8 +1,8 @@
 package io.millrace.planner.postgres.value;
 
 import io.millrace.optimizer.logical.PlanningException;
-import io.millrace.planner.postgres.syntax.Refusal;
-import io.millrace.planner.postgres.syntax.Span;
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Span;
 import java.time.DateTimeException;
 import java.util.Locale;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.millrace.planner.postgres.value;
 
+import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.Expr;
-import io.millrace.planner.postgres.syntax.Refusal;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -14,7 +14,7 @@ import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.postgres.Kernel;
-import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.lexer.Refusal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

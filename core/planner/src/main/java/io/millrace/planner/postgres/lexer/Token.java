@@ -1,4 +1,4 @@
-package io.millrace.planner.postgres.syntax;
+package io.millrace.planner.postgres.lexer;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,7 +36,7 @@ public record Token(Kind kind, String text, int start) {
     }
 
     /** Whether it is an identifier or a keyword. */
-    boolean isLabel() {
+    public boolean isLabel() {
         return kind == Kind.QUOTED_IDENTIFIER || (kind == Kind.WORD && !isNumber());
     }
 

@@ -1,11 +1,8 @@
-package io.millrace.planner.postgres;
+package io.millrace.planner.postgres.value;
 
 import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.planner.postgres.syntax.Clause;
-import io.millrace.planner.postgres.value.FlinkText;
-import io.millrace.planner.postgres.value.Type;
-import io.millrace.planner.postgres.value.UserTypes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

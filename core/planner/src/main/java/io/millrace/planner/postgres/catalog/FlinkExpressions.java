@@ -1,4 +1,4 @@
-package io.millrace.planner.postgres;
+package io.millrace.planner.postgres.catalog;
 
 import static io.millrace.optimizer.logical.Lists.map;
 
@@ -30,21 +30,24 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 
 /** Prints expressions in Flink SQL, for the definitions that its catalog and its dialect use: generated columns, watermarks and functions. */
-final class FlinkExpressions {
+public final class FlinkExpressions {
     private static final long MILLIS_PER_DAY = 86_400_000;
 
     private final IntFunction<String> columns;
-    private final Map<Expression, Binding.InlineCall> inlineCalls;
+    private final Map<Expression, InlineCall> inlineCalls;
+
+    /** The call of a function whose body only Flink can print. */
+    public record InlineCall(InlineFunction function, List<Expression> arguments) {}
 
     /** @param columns gives the text of a reference */
-    FlinkExpressions(Binding binding, IntFunction<String> columns) {
+    public FlinkExpressions(Map<Expression, InlineCall> inlineCalls, IntFunction<String> columns) {
         this.columns = columns;
-        this.inlineCalls = binding.inlineCalls;
+        this.inlineCalls = inlineCalls;
     }
 
     /** The text has exactly the type of the expression, and can be the operand of any operator. */
-    String print(Expression expression) {
-        Binding.InlineCall inline = inlineCalls.get(expression);
+    public String print(Expression expression) {
+        InlineCall inline = inlineCalls.get(expression);
         if (inline != null) {
             return inline.function().expand(map(inline.arguments(), this::print));
         } else if (expression instanceof InputReference column) {

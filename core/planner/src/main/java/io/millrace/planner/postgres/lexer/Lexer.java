@@ -1,4 +1,4 @@
-package io.millrace.planner.postgres.syntax;
+package io.millrace.planner.postgres.lexer;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -186,7 +186,7 @@ public final class Lexer {
         return Math.max(at + 1, end);
     }
 
-    static boolean isOperator(Token token) {
+    public static boolean isOperator(Token token) {
         return token.kind() == Token.Kind.SYMBOL
                 && OPERATOR_CHARACTERS.indexOf(token.text().charAt(0)) >= 0;
     }

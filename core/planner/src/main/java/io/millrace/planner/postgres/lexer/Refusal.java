@@ -1,4 +1,4 @@
-package io.millrace.planner.postgres.syntax;
+package io.millrace.planner.postgres.lexer;
 
 import org.jspecify.annotations.Nullable;
 
