@@ -215,7 +215,8 @@ class FilesSurviveTest {
                 sql,
                 key -> Planner.plan(
                         Script.of("boxes.sql", key), PlannerOptions.defaults().withCacheDirectory(null)));
-        String plan = planned.planJson()
+        String plan = planned.compiled()
+                .json()
                 .replace("/INPUT", temp.toString())
                 .replace("/OUTPUT", run.resolve("out").toString());
         PipelineSettings settings = new PipelineSettings(2, 4_000, letters -> {}, InstantSource.system())

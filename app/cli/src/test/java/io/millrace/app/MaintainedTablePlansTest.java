@@ -49,8 +49,10 @@ class MaintainedTablePlansTest {
         assertThat(statement.isMaterialized()).isTrue();
         assertThat(statement.definedName()).contains("t");
 
-        assertThat(plan(head + " AS " + REVENUE).planJson())
-                .isEqualTo(plan("CREATE TABLE t" + WITH + "AS " + REVENUE).planJson());
+        assertThat(plan(head + " AS " + REVENUE).compiled().json())
+                .isEqualTo(plan("CREATE TABLE t" + WITH + "AS " + REVENUE)
+                        .compiled()
+                        .json());
     }
 
     @Test
@@ -61,7 +63,7 @@ class MaintainedTablePlansTest {
                 + " COMMENT 'by id'" + WITH + "AS SELECT id, SUM(amount) AS revenue FROM sales GROUP BY id");
         assertThat(MaintainedTables.declaration(declared.sinks().get(0)))
                 .startsWith("CREATE TABLE `t` (`id` INT NOT NULL, `revenue` BIGINT, PRIMARY KEY (`id`) NOT");
-        assertThat(declared.planJson()).contains("by id");
+        assertThat(declared.compiled().json()).contains("by id");
     }
 
     @ParameterizedTest
@@ -102,7 +104,8 @@ class MaintainedTablePlansTest {
                                 + " WITH ('connector' = 'served', " + BROKER + ")");
 
         assertThat(read(declaration, "SELECT revenue FROM t WHERE country IS NULL")
-                        .planJson())
+                        .compiled()
+                        .json())
                 .contains("IS NULL");
         assertThat(nodes(read(
                         declaration,
@@ -120,7 +123,7 @@ class MaintainedTablePlansTest {
                 windows,
                 "SELECT SUM(n) AS n FROM TUMBLE(TABLE t, DESCRIPTOR(`at`), INTERVAL '1' DAY) GROUP BY window_start, window_end");
         assertThat(nodes(daily)).contains("stream-exec-watermark-assigner");
-        assertThat(daily.planJson()).doesNotContain("WatermarkPushDown");
+        assertThat(daily.compiled().json()).doesNotContain("WatermarkPushDown");
 
         String newest = declaration("CREATE MATERIALIZED VIEW t" + WITH + "AS SELECT country, amount, ts FROM sales"
                 + " QUALIFY ROW_NUMBER() OVER (PARTITION BY country ORDER BY ts DESC) = 1");
@@ -225,7 +228,7 @@ class MaintainedTablePlansTest {
     void anOrderWithoutALimitIsTheDefaultOrder(String order, String query) {
         PlannedScript script = plan("CREATE MATERIALIZED VIEW t (land)" + WITH + "AS " + query);
 
-        assertThat(script.planJson()).doesNotContain("stream-exec-sort_");
+        assertThat(script.compiled().json()).doesNotContain("stream-exec-sort_");
         assertThat(String.join(",", Serving.descriptor(script.sinks().get(0)).order()))
                 .isEqualTo(order == null ? "" : order);
     }
@@ -372,7 +375,7 @@ class MaintainedTablePlansTest {
     }
 
     private static List<String> nodes(PlannedScript script) {
-        return CompiledPlanJson.parse(script.planJson()).nodes().stream()
+        return CompiledPlanJson.parse(script.compiled().json()).nodes().stream()
                 .map(CompiledPlanJson::type)
                 .toList();
     }

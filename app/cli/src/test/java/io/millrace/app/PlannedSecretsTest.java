@@ -47,7 +47,7 @@ class PlannedSecretsTest {
                 CREATE TABLE shown (n INT, label STRING) WITH ('connector' = 'print');
                 INSERT INTO shown SELECT n, '7654321' FROM numbers""");
 
-        assertThat(script.planJson()).doesNotContain("${file:");
+        assertThat(script.compiled().json()).doesNotContain("${file:");
         assertThat(script.sources().get(0).options()).containsEntry("rows-per-second", "7654321");
     }
 
@@ -109,7 +109,7 @@ class PlannedSecretsTest {
                     .allSatisfy(table -> assertThat(table.options())
                             .containsAllEntriesOf(
                                     Map.of("url", url + "/postgres", "username", user, "password", password)));
-            assertThat(script.planJson()).contains(password, "\"print-identifier\" : \"zq_4\"");
+            assertThat(script.compiled().json()).contains(password, "\"print-identifier\" : \"zq_4\"");
         }
     }
 }

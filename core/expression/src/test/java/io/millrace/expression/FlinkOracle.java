@@ -100,10 +100,11 @@ final class FlinkOracle {
         Plan plan = PlanReader.read(
                 list.contains("PARSE_JSON")
                         ? NativePlanner.plan(
-                                tables,
-                                tables.createStatementSet().addInsertSql("INSERT INTO " + sink + " " + select),
-                                table -> false,
-                                (name, stage) -> {})
+                                        tables,
+                                        tables.createStatementSet().addInsertSql("INSERT INTO " + sink + " " + select),
+                                        table -> false,
+                                        (name, stage) -> {})
+                                .json()
                         : tables.compilePlanSql("INSERT INTO " + sink + " " + select)
                                 .asJsonString());
         return (Calc) plan.nodes().stream()

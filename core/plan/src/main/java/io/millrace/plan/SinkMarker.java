@@ -1,8 +1,5 @@
 package io.millrace.plan;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 /** What Millrace's planner notes in the configuration of a sink node. Stored plans contain these keys; Flink ignores them. */
 public enum SinkMarker {
     /** The sink is a maintained table for which conditions on the clock are {@linkplain TemporalFilter temporal filters}. */
@@ -29,19 +26,5 @@ public enum SinkMarker {
 
     public boolean isOn(PlanNode node) {
         return node instanceof Sink && node.configuration().containsKey(key);
-    }
-
-    /** The same for a node of a plan's JSON. */
-    public boolean isOn(JsonNode node) {
-        return node.path("configuration").has(key);
-    }
-
-    /** Marks a sink node of a plan's JSON. */
-    public void set(ObjectNode sink) {
-        set(sink, "true");
-    }
-
-    public void set(ObjectNode sink, String value) {
-        sink.withObjectProperty("configuration").put(key, value);
     }
 }

@@ -7,7 +7,7 @@ import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.Explain;
 import io.millrace.plan.Plan;
 import io.millrace.plan.expression.ConstantEvaluator;
-import io.millrace.plan.json.PlanWriter;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.rewrite.PlanBuilder;
 import java.util.List;
@@ -32,33 +32,25 @@ public final class NativePlanner {
     private NativePlanner() {}
 
     /**
-     * The plan as JSON.
      *
      * @param isMaintained the tables that must equal their query as time passes
      * @param stages see {@link Optimizer#optimize}
      * @throws PlanningException for a query that cannot be planned
      */
-    public static String plan(
+    public static PlanDocument plan(
             TableEnvironment environment,
             StatementSet inserts,
             Predicate<ObjectIdentifier> isMaintained,
             BiConsumer<String, LogicalPlan> stages) {
-        return json(environment, ((StatementSetImpl<?>) inserts).getOperations(), isMaintained, stages);
+        return PlanDocument.of(
+                plan(environment, ((StatementSetImpl<?>) inserts).getOperations(), isMaintained, stages));
     }
 
     static PlanBuilder newPlan(TableEnvironment environment) {
         return new PlanBuilder(environment, new PlanningContext(environment.getConfig(), EVALUATOR));
     }
 
-    static String json(
-            TableEnvironment environment,
-            List<ModifyOperation> operations,
-            Predicate<ObjectIdentifier> isMaintained,
-            BiConsumer<String, LogicalPlan> stages) {
-        return PlanWriter.write(plan(environment, operations, isMaintained, stages));
-    }
-
-    private static Plan plan(
+    static Plan plan(
             TableEnvironment environment,
             List<ModifyOperation> inserts,
             Predicate<ObjectIdentifier> isMaintained,

@@ -1,10 +1,13 @@
 package io.millrace.planner;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.WorkFolder;
 import io.millrace.optimizer.logical.LogicalPlan;
+import io.millrace.plan.Plan;
+import io.millrace.plan.PlanNode;
+import io.millrace.plan.Sink;
 import io.millrace.plan.changelog.KeyedChangelogs;
-import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.expression.FunctionIdentifier;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.analysis.PlanAnalysis;
 import io.millrace.planner.analysis.PlanWarnings;
@@ -20,7 +23,6 @@ import io.millrace.planner.flinksql.SyntaxTraps;
 import io.millrace.planner.functions.SourceFunctions;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
 import io.millrace.planner.postgres.syntax.Statement;
-import io.millrace.planner.result.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.result.PlannerRevision;
@@ -418,9 +420,11 @@ final class PlanningEnvironment {
 
     /** The plan of all inserts that were validated; {@code statements} are these, in order. */
     PlannedScript compile(List<SqlStatement> statements) {
-        String json;
+        PlanDocument document;
+        Plan plan;
         try {
-            json = adjusted(plan(inserts));
+            document = adjusted(plan(inserts));
+            plan = analysis.read(document);
         } catch (Exception
                 | LinkageError
                 | AssertionError e) { // Flink lets a checked exception of its JSON library through.
@@ -431,18 +435,19 @@ final class PlanningEnvironment {
             places.add(new PlannedScript.Insert(statement.position(), target(statement)));
         }
         PlannedScript planned = planned(
-                json,
+                document,
+                plan,
                 places,
                 statements.stream().map(SqlStatement::file).distinct().toList());
-        return planned.with(warnings(statements, json, planned));
+        return planned.with(warnings(statements, plan, planned));
     }
 
     void observeStages(BiConsumer<String, LogicalPlan> observer) {
         stages = observer;
     }
 
-    String plan(List<ModifyOperation> statements) {
-        return NativePlanner.json(
+    Plan plan(List<ModifyOperation> statements) {
+        return NativePlanner.plan(
                 environment, statements, table -> maintained.containsKey(String.join(".", table.toList())), stages);
     }
 
@@ -452,9 +457,9 @@ final class PlanningEnvironment {
                 () -> NativePlanner.explain(environment, frontEnd(statement).explain(statement)));
     }
 
-    private List<SqlWarning> warnings(List<SqlStatement> statements, String planJson, PlannedScript planned) {
+    private List<SqlWarning> warnings(List<SqlStatement> statements, Plan compiled, PlannedScript planned) {
         Optional<PlanWarnings> ofPlan =
-                analysis.asRun(planJson).map(plan -> new PlanWarnings(plan, analysis, planned.configuration()));
+                analysis.asRun(compiled).map(plan -> new PlanWarnings(plan, analysis, planned.configuration()));
         Set<SqlStatement> checked = new HashSet<>();
         Map<String, SqlWarning> warnings = new LinkedHashMap<>();
         for (SqlStatement statement : statements) {
@@ -481,42 +486,47 @@ final class PlanningEnvironment {
                 .toList();
     }
 
-    private String adjusted(String planJson) {
-        if (maintained.values().stream().noneMatch(RowIdentity::changesPlan)) {
-            return planJson;
-        }
-        CompiledPlanJson plan = CompiledPlanJson.parseExact(planJson);
-        for (ObjectNode node : plan.nodes()) {
-            RowIdentity identity = maintained.get(PlannedTables.identifier(CompiledPlanJson.sinkTable(node)));
-            if (identity != null) {
-                identity.adjust(node);
+    private PlanDocument adjusted(Plan plan) {
+        PlanDocument document = PlanDocument.of(plan);
+        for (PlanNode node : plan.roots()) {
+            if (node instanceof Sink sink) {
+                RowIdentity identity = PlannedTables.identifier(sink.sink().table())
+                        .map(maintained::get)
+                        .orElse(null);
+                document = identity == null ? document : identity.adjust(document, sink);
             }
         }
-        return plan.toPrettyJson();
+        return document;
     }
 
-    PlannedScript planned(String compiled, List<PlannedScript.Insert> places, List<SqlFile> files) {
-        String json = secrets.inPlan(compiled);
-        List<PlannedTable> tables = new PlannedTables(served, json, JsonStrings.of(settings.effective()), secrets)
+    /** The script of a query. */
+    PlannedScript planned(PlanDocument document) {
+        return planned(document, analysis.read(document), List.of(), List.of());
+    }
+
+    private PlannedScript planned(
+            PlanDocument document, Plan plan, List<PlannedScript.Insert> places, List<SqlFile> files) {
+        List<PlannedTable> tables = new PlannedTables(served, plan, JsonStrings.of(settings.effective()), secrets)
                 .list(declarations.keySet());
         Map<String, String> options = new TreeMap<>(settings.effective());
         boolean showsRows = places.isEmpty() || tables.stream().anyMatch(table -> table.isSink() && table.isServed());
-        if (!RepeatedEvents.isDecided(options) && RepeatedEvents.matterIn(compiled, showsRows, analysis)) {
+        if (!RepeatedEvents.isDecided(options) && RepeatedEvents.matterIn(plan, showsRows)) {
             options.put(KeyedChangelogs.OPTION.key(), "true");
         }
 
-        analysis.addEngineSettings(compiled, options);
+        analysis.addEngineSettings(plan, options);
+        List<FunctionIdentifier> called = document.functions();
         return new PlannedScript(
-                new PlanDocument(json),
+                secrets.inPlan(document),
                 options,
                 tables,
                 List.copyOf(places),
                 List.copyOf(jars),
-                temporaryFunctions.calledBy(json),
+                temporaryFunctions.calledBy(called),
                 files,
                 "",
                 List.of(),
-                sources.codeOf(json),
+                sources.codeOf(called),
                 PlannerRevision.CURRENT);
     }
 

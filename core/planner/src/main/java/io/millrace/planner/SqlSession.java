@@ -1,11 +1,11 @@
 package io.millrace.planner;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.data.SecretOptions;
 import io.millrace.data.Secrets;
 import io.millrace.optimizer.logical.LogicalPlan;
-import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.Plan;
+import io.millrace.plan.Sink;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.analysis.PlannedTables;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.errors.Names;
@@ -31,6 +31,7 @@ import io.millrace.rewrite.OuterOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -273,12 +274,16 @@ public final class SqlSession {
                                     .toCatalogTable(),
                             path,
                             false);
-            String json = untilNow(environment.plan(List.of(flink.insert(path, taken.getQueryOperation(), null))));
+            Plan plan = environment.plan(List.of(flink.insert(path, taken.getQueryOperation(), null)));
             return new PlannedQuery(
-                    environment.planned(json, List.of(), List.of()),
+                    environment.planned(PlanDocument.of(plan).withOptions(SqlSession::untilNow)),
                     collection,
                     columns,
-                    changes(json),
+                    ((Sink) plan.roots().get(0))
+                            .inputChangelogMode().getContainedKinds().stream()
+                                    .sorted()
+                                    .map(Enum::name)
+                                    .toList(),
                     isSorted ? sortColumns(outer) : List.of(),
                     outer.limit());
         } catch (Exception
@@ -312,28 +317,10 @@ public final class SqlSession {
     }
 
     /** A served table is a table: a query gives what is in it, and does not wait for what may come. */
-    private static String untilNow(String planJson) {
-        CompiledPlanJson plan = CompiledPlanJson.parse(planJson);
-        boolean isChanged = false;
-        for (ObjectNode options : plan.options()) {
-            if (options.path("connector").asText().equals("served")) {
-                options.put("scan.bounded.mode", "latest-offset");
-                isChanged = true;
-            }
+    private static void untilNow(Map<String, String> options) {
+        if ("served".equals(options.get("connector"))) {
+            options.put("scan.bounded.mode", "latest-offset");
         }
-        return isChanged ? plan.toJson() : planJson;
-    }
-
-    private static List<String> changes(String planJson) {
-        for (JsonNode node : CompiledPlanJson.parse(planJson).nodes()) {
-            JsonNode modes = node.path("inputChangelogMode");
-            if (modes.isArray()) {
-                List<String> changes = new ArrayList<>();
-                modes.forEach(mode -> changes.add(mode.asText()));
-                return changes;
-            }
-        }
-        throw new IllegalStateException("A query's plan has a sink with a changelog mode");
     }
 
     /**

@@ -86,7 +86,7 @@ final class TableAsQuery {
                         || !create.getCatalogTable().getOptions().containsKey(CONNECTOR))
                 && !(create.isIgnoreIfExists()
                         && served.table(create.getTableIdentifier()).isPresent())
-                && analysis.read(trialPlan(query)).nodes().stream().anyMatch(Sort.class::isInstance);
+                && trialPlan(query).nodes().stream().anyMatch(Sort.class::isInstance);
     }
 
     /**
@@ -158,7 +158,7 @@ final class TableAsQuery {
         List<Integer> declaredKey = Arrays.stream(table.getResolvedSchema().getPrimaryKeyIndexes())
                 .boxed()
                 .toList();
-        Plan plan = analysis.read(trialPlan(query));
+        Plan plan = trialPlan(query);
         RowIdentity identity = RowIdentity.of(plan, declaredKey, statement, analysis);
 
         RowType derived = plan.roots().get(0).outputType();
@@ -294,7 +294,7 @@ final class TableAsQuery {
     }
 
     /** The plan of a query into a sink that takes all changes. */
-    private String trialPlan(Table query) {
+    private Plan trialPlan(Table query) {
         flink.getCatalogManager()
                 .createTable(
                         CollectTableFactory.table(query.getResolvedSchema(), TRIAL.getObjectName())
@@ -302,7 +302,7 @@ final class TableAsQuery {
                         TRIAL,
                         false);
         try {
-            return NativePlanner.json(
+            return NativePlanner.plan(
                     flink,
                     List.of(flink.insert(TRIAL, query.getQueryOperation(), null)),
                     table -> true,

@@ -52,7 +52,7 @@ class PlannerTest {
     void makesOnePlanOfAllInsertsThatReadsASharedSourceOnce() throws Exception {
         PlannedScript planned = plan();
 
-        JsonNode plan = new ObjectMapper().readTree(planned.planJson());
+        JsonNode plan = new ObjectMapper().readTree(planned.compiled().json());
         assertThat(plan.path("flinkVersion").asText()).isEqualTo("2.3");
         List<String> types = plan.path("nodes").findValuesAsText("type").stream()
                 .filter(type -> type.startsWith("stream-exec"))
@@ -63,7 +63,7 @@ class PlannerTest {
                 .hasSize(1);
         assertThat(types).filteredOn(type -> type.equals("stream-exec-sink")).hasSize(2);
         // Self-contained: the options of tables are in it.
-        assertThat(planned.planJson()).contains("\"rows-per-second\" : \"7\"");
+        assertThat(planned.compiled().json()).contains("\"rows-per-second\" : \"7\"");
         assertThat(planned.inserts())
                 .extracting(i -> i.position() + " " + i.target())
                 .containsExactly(
@@ -102,7 +102,8 @@ class PlannerTest {
         String plan = Planner.plan(
                         Script.read(List.of(new SqlFile("variant.sql", script)), Map.of()),
                         PlannerOptions.defaults().withCacheDirectory(null))
-                .planJson();
+                .compiled()
+                .json();
 
         // As columns, in tables and in expressions, in other types too, and beside a time attribute.
         assertThat(plan)
@@ -158,7 +159,7 @@ class PlannerTest {
                 Script.read(List.of(new SqlFile("totals.sql", script)), Map.of()),
                 PlannerOptions.defaults().withCacheDirectory(null));
 
-        assertThat(planned.planJson().replace(" ", "")).doesNotContain("\"requireUpsertMaterialize\":true");
+        assertThat(planned.compiled().json().replace(" ", "")).doesNotContain("\"requireUpsertMaterialize\":true");
         assertThat(planned.configuration()).isEmpty();
     }
 

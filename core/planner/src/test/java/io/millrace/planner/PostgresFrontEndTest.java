@@ -100,7 +100,8 @@ class PostgresFrontEndTest {
                                 "SELECT sum(twice) FROM tumble(events, seen, interval '1 minute') GROUP BY window_start, window_end"))
                 .containsExactly("sum BIGINT");
         String plan = session.planInserts(read("INSERT INTO copies (id, at) SELECT twice + \"offset\", at FROM events"))
-                .planJson();
+                .compiled()
+                .json();
         assertThat(plan).contains("ReadingMetadata", "WritingMetadata");
         assertThat(session.hasLoadedFlinkPlanner()).isFalse();
     }

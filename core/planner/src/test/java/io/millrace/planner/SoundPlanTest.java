@@ -39,7 +39,8 @@ class SoundPlanTest {
         return PlanReader.read(Planner.plan(
                         Script.of("inn.sql", TABLES + statements),
                         PlannerOptions.defaults().withCacheDirectory(null))
-                .planJson());
+                .compiled()
+                .json());
     }
 
     private static SoundPlan sound(Plan plan) {

@@ -85,7 +85,7 @@ class SqlSessionTest {
                 statement("SELECT b.id FROM fruits a LEFT JOIN fruits b ON a.id = b.id AND a.fruit_name = 'fig'"),
                 true);
 
-        assertThat(outer.script().planJson()).containsPattern("\"nonEquiCondition\" : \\{[^}]*\"CALL\"");
+        assertThat(outer.script().compiled().json()).containsPattern("\"nonEquiCondition\" : \\{[^}]*\"CALL\"");
     }
 
     @Test

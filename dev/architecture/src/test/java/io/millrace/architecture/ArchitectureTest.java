@@ -82,6 +82,20 @@ class ArchitectureTest {
     }
 
     @Test
+    void onlyThePackageThatStoresPlansSeesTheirJson() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.millrace.plan.json", "io.millrace.upgrade..")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io\\.millrace\\.plan\\.json\\.(CompiledPlanJson|PlanReader|PlanWriter)")
+                .orShould()
+                .callMethod("io.millrace.plan.json.PlanDocument", "json")
+                .because("others use the typed plan, or an operation of PlanDocument")
+                .check(Product.CLASSES);
+    }
+
+    @Test
     void theCoreHasNoKafkaAndNoHttpServer() {
         assertThat(MavenModule.ALL)
                 .filteredOn(module -> module.layer().equals("core"))

@@ -131,7 +131,8 @@ final class ProgramCompiler {
     }
 
     static String json(TableEnvironment environment, StatementSet inserts) {
-        String json = NativePlanner.plan(environment, inserts, table -> false, (name, stage) -> {});
+        String json = NativePlanner.plan(environment, inserts, table -> false, (name, stage) -> {})
+                .json();
         if (!PlanWriter.write(PlanReader.read(json)).equals(json)) {
             throw new IllegalStateException("The plan changes when it is stored");
         }

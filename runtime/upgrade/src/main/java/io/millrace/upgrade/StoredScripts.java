@@ -7,6 +7,7 @@ import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
 import java.nio.file.Path;
@@ -16,8 +17,9 @@ public final class StoredScripts implements EarlierScripts {
     private static final String NOT_NULL = " NOT NULL";
 
     @Override
-    public String withStartOffsets(String planJson, Path folder, boolean hasSnapshot) {
-        return StartOffsets.applyTo(planJson, folder, hasSnapshot);
+    public PlanDocument withStartOffsets(PlanDocument plan, Path folder, boolean hasSnapshot) {
+        String json = StartOffsets.applyTo(plan.json(), folder, hasSnapshot);
+        return json.equals(plan.json()) ? plan : new PlanDocument(json);
     }
 
     /** The first releases ran every file as one pipeline. */
@@ -38,9 +40,9 @@ public final class StoredScripts implements EarlierScripts {
      * of NULL. Such a column becomes nullable here, and not in the stored plan, whose text names the state.
      */
     @Override
-    public String planToRun(PlannedScript script) {
+    public PlanDocument planToRun(PlannedScript script) {
 
-        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.planJson());
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.compiled().json());
         boolean isChanged = false;
         for (ObjectNode node : plan.nodes()) {
             JsonNode sink = CompiledPlanJson.sinkTable(node);
@@ -49,12 +51,12 @@ public final class StoredScripts implements EarlierScripts {
                 if (type.endsWith(NOT_NULL)
                         && isNullable(script, sink, column.path("name").asText())) {
                     ((ObjectNode) column).put("dataType", type.substring(0, type.length() - NOT_NULL.length()));
-                    SinkMarker.KEEPS_NULL_CHECK.set(node);
+                    CompiledPlanJson.mark(node, SinkMarker.KEEPS_NULL_CHECK);
                     isChanged = true;
                 }
             }
         }
-        return isChanged ? plan.toJson() : script.planJson();
+        return isChanged ? new PlanDocument(plan.toJson()) : script.compiled();
     }
 
     private static boolean isNullable(PlannedScript script, JsonNode sink, String column) {

@@ -12,8 +12,8 @@ import io.millrace.plan.PlanException;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.changelog.RetainedResults;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.plan.json.PlanWriter;
-import io.millrace.planner.result.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannerRevision;
 import java.io.IOException;
@@ -61,8 +61,8 @@ public final class WriteFinalPlans implements Migration {
 
     /** Empty if the plan is final already, or has to stay as it is. */
     public static Optional<PlannedScript> toFinal(PlannedScript old, String id, PipelineRuntime runtime) {
-        boolean isFinal =
-                CompiledPlanJson.parse(old.planJson()).nodes().stream().anyMatch(SinkMarker.FINAL_PLAN::isOn);
+        boolean isFinal = CompiledPlanJson.parse(old.compiled().json()).nodes().stream()
+                .anyMatch(node -> node.path("configuration").has(SinkMarker.FINAL_PLAN.key()));
         StateMapping own = isFinal ? null : runtime.map(old, old);
         if (own == null) {
             return Optional.empty();
@@ -75,7 +75,7 @@ public final class WriteFinalPlans implements Migration {
         }
         json.nodes().stream()
                 .filter(node -> !CompiledPlanJson.sinkTable(node).isMissingNode())
-                .forEach(SinkMarker.FINAL_PLAN::set);
+                .forEach(sink -> CompiledPlanJson.mark(sink, SinkMarker.FINAL_PLAN));
         PlannedScript converted = new PlannedScript(
                 new PlanDocument(json.toJson()),
                 old.configuration(),

@@ -64,7 +64,7 @@ class StoredStateTest {
     private static final LocalDateTime START = LocalDateTime.of(2026, 3, 1, 8, 0);
 
     private final PlannedScript script = plan();
-    private String planJson = script.planJson();
+    private String planJson = script.compiled().json();
     private final Map<String, MemorySink> sinks = new TreeMap<>();
 
     @TempDir

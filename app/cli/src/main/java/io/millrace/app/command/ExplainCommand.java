@@ -8,7 +8,6 @@ import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.optimizer.PlanPrinter;
 import io.millrace.plan.Explain;
 import io.millrace.plan.Plan;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.planner.result.PlannedScript;
@@ -107,7 +106,7 @@ final class ExplainCommand implements Callable<Integer> {
         List<NodeCoverage> coverage = runtime.coverage(planned);
         coverage.forEach(node -> byNode.put(node.node().id(), node));
         Plan plan = new Plan(
-                PlanReader.read(planned.planJson()).flinkVersion(),
+                planned.compiled().plan().flinkVersion(),
                 coverage.stream().map(NodeCoverage::node).toList());
         List<OperatorCost> costs = runtime.costs(planned);
         Set<Integer> growing = costs.stream().map(OperatorCost::planNodeId).collect(Collectors.toSet());

@@ -163,7 +163,7 @@ class RetailCutsTest {
                 return sink;
             });
         }
-        Plan plan = PlanReader.read(script.planJson());
+        Plan plan = PlanReader.read(script.compiled().json());
         return GraphCompiler.compile(
                 plan,
                 connectors,

@@ -44,11 +44,6 @@ public final class KeyedChangelogs {
         return Boolean.parseBoolean(settings.get(OPTION.key()));
     }
 
-    /** False if a plan has no such table; cheaper than reading it. */
-    public static boolean mayBeIn(String planJson) {
-        return FORMAT.matcher(planJson).find();
-    }
-
     /** Whether a node reads a table with a primary key and a format of changes. */
     public static boolean isRead(PlanNode node) {
         return readsChanges(node) && !table(node).primaryKey().isEmpty();

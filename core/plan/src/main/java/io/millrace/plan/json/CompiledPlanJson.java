@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
+import io.millrace.plan.SinkMarker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Flink's CompiledPlan as a mutable JSON tree, for code that edits a plan, or inspects it without loading its types and functions.
- * To run a plan, use {@link PlanReader}.
+ * Flink's CompiledPlan as a mutable JSON tree, for {@link PlanDocument} and for migrations.
  *
  * <p>The nodes that the methods return are part of the tree: a change to them changes the plan. State folders are named by a hash of
  * the plan's text, so the way in which a caller parses and writes a plan must not change between releases.
@@ -135,6 +135,10 @@ public final class CompiledPlanJson {
     /** The plan with indentation. */
     public String toPrettyJson() {
         return plan.toPrettyString();
+    }
+
+    public static void mark(ObjectNode sink, SinkMarker marker) {
+        sink.withObjectProperty("configuration").put(marker.key(), "true");
     }
 
     public static int id(JsonNode node) {

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +43,11 @@ final class Members {
         return put(name, NODES.nullNode());
     }
 
-    /** @param change gets each expression before its operands */
-    static JsonNode json(Object value, UnaryOperator<Expression> change) {
+    static JsonNode json(Object value) {
         if (value instanceof JsonNode ready) {
             return ready;
         } else if (value instanceof Members members) {
-            return json(members.values, change);
+            return json(members.values);
         } else if (value instanceof String text) {
             return NODES.textNode(text);
         } else if (value instanceof Boolean truth) {
@@ -63,15 +61,14 @@ final class Members {
         } else if (value instanceof ObjectIdentifier identifier) {
             return NODES.textNode(identifier.asSerializableString());
         } else if (value instanceof LogicalType type) {
-            return json(TypeWriter.write(type), change);
+            return json(TypeWriter.write(type));
         } else if (value instanceof Expression expression) {
-            return json(ExpressionWriter.write(change.apply(expression)), change);
+            return json(ExpressionWriter.write(expression));
         } else if (value instanceof List<?> list) {
-            return NODES.arrayNode()
-                    .addAll(list.stream().map(element -> json(element, change)).toList());
+            return NODES.arrayNode().addAll(list.stream().map(Members::json).toList());
         } else if (value instanceof Map<?, ?> map) {
             ObjectNode object = NODES.objectNode();
-            map.forEach((name, member) -> object.set(name.toString(), json(member, change)));
+            map.forEach((name, member) -> object.set(name.toString(), json(member)));
             return object;
         }
         throw unwritable(value);

@@ -1,6 +1,5 @@
 package io.millrace.plan.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.AsyncCorrelate;
 import io.millrace.plan.Calc;
@@ -47,12 +46,10 @@ import io.millrace.plan.WindowRank;
 import io.millrace.plan.WindowTableFunction;
 import io.millrace.plan.WorkingTable;
 import io.millrace.plan.expression.Call;
-import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.TableArgument;
 import io.millrace.plan.spec.AggregateCall;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /** Writes a plan so that {@link PlanReader} reads an equal one. The text has the form of Flink's compiled plans. */
 public final class PlanWriter {
@@ -60,11 +57,6 @@ public final class PlanWriter {
 
     /** @throws IllegalArgumentException for a kind of node that only Flink's optimizer makes */
     public static String write(Plan plan) {
-        return write(plan, UnaryOperator.identity());
-    }
-
-    /** @param change gets each expression before its operands, and returns the one to write */
-    public static String write(Plan plan, UnaryOperator<Expression> change) {
         Members json = new Members()
                 .put("flinkVersion", plan.flinkVersion())
                 .put("nodes", plan.nodes(), PlanWriter::node)
@@ -76,12 +68,7 @@ public final class PlanWriter {
                                 .put("target", edge.target())
                                 .put("shuffle", Members.ofType("FORWARD"))
                                 .put("shuffleMode", "PIPELINED"));
-        return Members.json(json, change).toPrettyString();
-    }
-
-    /** For an edit of a {@link CompiledPlanJson}. */
-    public static JsonNode write(Expression expression) {
-        return Members.json(expression, UnaryOperator.identity());
+        return Members.json(json).toPrettyString();
     }
 
     private static Members node(PlanNode node) {

@@ -7,7 +7,7 @@ import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.changelog.RetainedResults;
 import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.engines.SoundPlan;
-import io.millrace.plan.json.PlanReader;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.tables.ServedCatalog;
 import java.util.HashMap;
@@ -41,33 +41,22 @@ public final class PlanAnalysis {
         this.classLoader = classLoader;
     }
 
-    public Plan read(String planJson) {
-        return PlanReader.read(planJson, classLoader.get());
+    public Plan read(PlanDocument document) {
+        return document.plan(classLoader.get());
     }
 
     /** The plan with the engine's corrections; empty if the native engine cannot run it. */
-    public Optional<Plan> asRun(String planJson) {
-        try {
-            return sound(read(planJson)).map(SoundPlan::plan);
-        } catch (PlanException e) {
-            return Optional.empty();
-        }
+    public Optional<Plan> asRun(Plan plan) {
+        return sound(plan).map(SoundPlan::plan);
     }
 
     /** Adds the settings by which the engine runs a new plan differently from a stored one, where they matter. */
-    public void addEngineSettings(String planJson, Map<String, String> settings) {
-        try {
-            Plan plan = read(planJson);
-            if (StructuredKeys.matterIn(plan)) {
-                settings.put(StructuredKeys.EVERYWHERE.key(), "true");
-            }
-
-            if (retainsResults(plan)) {
-                settings.put(RetainedResults.OPTION.key(), "true");
-            }
-
-        } catch (PlanException | MillraceException e) {
-            // The native engine cannot run this plan, and reports that itself.
+    public void addEngineSettings(Plan plan, Map<String, String> settings) {
+        if (StructuredKeys.matterIn(plan)) {
+            settings.put(StructuredKeys.EVERYWHERE.key(), "true");
+        }
+        if (retainsResults(plan)) {
+            settings.put(RetainedResults.OPTION.key(), "true");
         }
     }
 
@@ -89,7 +78,7 @@ public final class PlanAnalysis {
         try {
             return Optional.of(SoundPlan.of(
                     plan, scan -> kinds.computeIfAbsent(scan.id(), id -> rowKinds(scan)), sink -> true, settings));
-        } catch (MillraceException e) {
+        } catch (PlanException | MillraceException e) {
             return Optional.empty();
         }
     }

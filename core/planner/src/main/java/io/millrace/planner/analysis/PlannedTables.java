@@ -1,9 +1,13 @@
 package io.millrace.planner.analysis;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.plan.LookupJoin;
+import io.millrace.plan.Plan;
+import io.millrace.plan.PlanNode;
+import io.millrace.plan.Sink;
 import io.millrace.plan.SinkMarker;
-import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.postgres.JsonStrings;
+import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.tables.ServedCatalog;
@@ -14,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.flink.table.catalog.CatalogBaseTable;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ContextResolvedTable;
@@ -37,44 +42,40 @@ public final class PlannedTables {
     private final Set<String> sources = new LinkedHashSet<>();
     private final Set<String> sinks = new LinkedHashSet<>();
 
-    public PlannedTables(ServedCatalog catalog, String planJson, JsonStrings strings, SecretNames secrets) {
+    public PlannedTables(ServedCatalog catalog, Plan plan, JsonStrings strings, SecretNames secrets) {
         this.secrets = secrets;
         this.strings = strings;
         this.catalog = catalog;
-        readUses(planJson);
-    }
-
-    private void readUses(String planJson) {
-        CompiledPlanJson plan = CompiledPlanJson.parse(planJson);
-        for (JsonNode node : plan.nodes()) {
-            addUse(CompiledPlanJson.sourceTable(node), sources);
-            addUse(CompiledPlanJson.lookupTable(node), sources);
-            addUse(CompiledPlanJson.sinkTable(node), sinks);
-            String written = identifier(CompiledPlanJson.sinkTable(node));
-            if (!written.isEmpty()) {
+        for (PlanNode node : plan.nodes()) {
+            if (node instanceof TableSourceScan scan) {
+                identifier(scan.source().table()).ifPresent(sources::add);
+            } else if (node instanceof LookupJoin lookup) {
+                identifier(lookup.table().table()).ifPresent(sources::add);
+            } else if (node instanceof Sink sink) {
                 // A temporal filter admits rows long after the watermark has passed them.
-                int position = SinkMarker.TEMPORAL_FILTERS.isOn(node)
+                int position = SinkMarker.TEMPORAL_FILTERS.isOn(sink)
                         ? -1
-                        : eventTimeOf(plan.inputs(node).get(0));
-                eventTimes.merge(written, position, (one, other) -> one.equals(other) ? one : -1);
+                        : eventTimeOf(plan.node(sink.inputs().get(0).sourceId()));
+                identifier(sink.sink().table()).ifPresent(written -> {
+                    sinks.add(written);
+                    eventTimes.merge(written, position, (one, other) -> one.equals(other) ? one : -1);
+                });
             }
         }
     }
 
-    /** {@code catalog.database.name} of a table in a plan; empty if there is no table. */
-    public static String identifier(JsonNode table) {
-        String serialized = table.path("identifier").asText("");
-        return serialized.isEmpty() ? "" : String.join(".", SerializedIdentifier.parts(serialized));
+    /** {@code catalog.database.name}; empty for a table that is declared inline. */
+    public static Optional<String> identifier(CatalogTable table) {
+        return Optional.ofNullable(table.identifier()).map(path -> String.join(".", path.toList()));
     }
 
-    private static int eventTimeOf(JsonNode node) {
-        JsonNode fields = node.path("outputType").path("fields");
-        for (int i = 0; i < fields.size(); i++) {
-            if (fields.get(i).path("fieldType").path("kind").asText().equals("ROWTIME")) {
-                return i;
-            }
-        }
-        return -1;
+    private static int eventTimeOf(PlanNode node) {
+        List<LogicalType> types = node.outputType().getChildren();
+        return IntStream.range(0, types.size())
+                .filter(i -> LogicalTypeChecks.canBeTimeAttributeType(types.get(i))
+                        && LogicalTypeChecks.isRowtimeAttribute(types.get(i)))
+                .findFirst()
+                .orElse(-1);
     }
 
     private @Nullable String eventTime(String identifier, ResolvedSchema schema) {
@@ -84,13 +85,6 @@ public final class PlannedTables {
         return position < 0 || position >= written.size()
                 ? null
                 : written.get(position).getName();
-    }
-
-    private static void addUse(JsonNode table, Set<String> uses) {
-        String identifier = identifier(table);
-        if (!identifier.isEmpty()) {
-            uses.add(identifier);
-        }
     }
 
     /** Declared tables that still exist, in order, then others that the plan uses. */

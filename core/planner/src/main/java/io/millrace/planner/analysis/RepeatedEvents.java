@@ -1,7 +1,6 @@
 package io.millrace.planner.analysis;
 
 import io.millrace.plan.Plan;
-import io.millrace.plan.PlanException;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.changelog.KeyedChangelogs;
@@ -27,17 +26,9 @@ public final class RepeatedEvents {
     }
 
     /** @param showsRows whether the plan is a query or writes a served table */
-    public static boolean matterIn(String planJson, boolean showsRows, PlanAnalysis analysis) {
-        if (!KeyedChangelogs.mayBeIn(planJson)) {
-            return false;
-        }
-        try {
-            Plan plan = analysis.read(planJson);
-            return (showsRows || !KeyedChangelogs.isCopy(plan))
-                    && plan.nodes().stream().anyMatch(node -> KeyedChangelogs.canNormalize(plan, node));
-        } catch (PlanException e) {
-            return false; // it runs on Flink
-        }
+    public static boolean matterIn(Plan plan, boolean showsRows) {
+        return plan.nodes().stream().anyMatch(node -> KeyedChangelogs.canNormalize(plan, node))
+                && (showsRows || !KeyedChangelogs.isCopy(plan));
     }
 
     /** Without a key, a second snapshot counts twice, and a delete that has only the key retracts a row of NULLs. */

@@ -1,6 +1,5 @@
 package io.millrace.planner.analysis;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.plan.Calc;
 import io.millrace.plan.ClockColumns;
 import io.millrace.plan.Plan;
@@ -10,14 +9,13 @@ import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.changelog.UniqueKeys;
 import io.millrace.plan.engines.SoundPlan;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.flink.types.RowKind;
 
@@ -116,29 +114,17 @@ public record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilte
         return kind != Kind.APPEND_ONLY && kind != Kind.UPSERT_KEY;
     }
 
-    /** Whether {@link #adjust} changes anything. */
-    public boolean changesPlan() {
-        return hasTemporalFilters || needsConflictClause();
-    }
-
     /** Tells the table's sink node in the compiled plan what Flink's planner does not know. */
-    public void adjust(ObjectNode sink) {
-        if (hasTemporalFilters) {
-            SinkMarker.TEMPORAL_FILTERS.set(sink);
-        }
+    public PlanDocument adjust(PlanDocument plan, Sink sink) {
+        PlanDocument marked = hasTemporalFilters ? plan.withMarker(sink, SinkMarker.TEMPORAL_FILTERS) : plan;
         if (!needsConflictClause()) {
-            return;
+            return marked;
         }
-        SinkMarker.NEEDS_RETRACTIONS.set(sink);
-        Set<String> kinds = new HashSet<>();
-        sink.path("inputChangelogMode").forEach(rowKind -> kinds.add(rowKind.asText()));
-        boolean hasAllRetractions = kinds.contains("UPDATE_BEFORE") || !kinds.contains("UPDATE_AFTER");
-        if (kind == Kind.ORDINALS) {
-            sink.put("requireUpsertMaterialize", false);
-            sink.remove("state");
-        } else if (hasAllRetractions) {
-            sink.put("requireUpsertMaterialize", true);
-            sink.remove("inputUpsertKey");
-        }
+        marked = marked.withMarker(sink, SinkMarker.NEEDS_RETRACTIONS);
+        boolean hasAllRetractions = sink.inputChangelogMode().contains(RowKind.UPDATE_BEFORE)
+                || !sink.inputChangelogMode().contains(RowKind.UPDATE_AFTER);
+        return kind == Kind.ORDINALS || hasAllRetractions
+                ? marked.withMaterializer(sink, kind != Kind.ORDINALS)
+                : marked;
     }
 }

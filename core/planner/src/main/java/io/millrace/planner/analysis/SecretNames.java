@@ -1,8 +1,7 @@
 package io.millrace.planner.analysis;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.data.Secrets;
-import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
@@ -87,23 +86,8 @@ public final class SecretNames {
         return Secrets.REFERENCE.matcher(text).replaceAll(found -> Matcher.quoteReplacement(read.apply(found.group())));
     }
 
-    public String inPlan(String json) {
-        if (secrets.isEmpty()) {
-            return json;
-        }
-        CompiledPlanJson plan = CompiledPlanJson.parseExact(json);
-        boolean isChanged = false;
-        for (ObjectNode node : plan.options()) {
-            Map<String, String> options = new HashMap<>();
-            node.propertyStream()
-                    .filter(option -> option.getValue().isTextual())
-                    .forEach(option ->
-                            options.put(option.getKey(), option.getValue().asText()));
-            Map<String, String> named = in(options);
-            named.forEach(node::put);
-            isChanged |= !named.equals(options);
-        }
-        return isChanged ? plan.toPrettyJson() : json;
+    public PlanDocument inPlan(PlanDocument plan) {
+        return secrets.isEmpty() ? plan : plan.withOptions(options -> options.putAll(in(options)));
     }
 
     /** The options of one table, with references in place of the secrets that a catalog has given it. */

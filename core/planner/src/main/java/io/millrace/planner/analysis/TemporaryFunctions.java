@@ -1,7 +1,9 @@
 package io.millrace.planner.analysis;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.plan.json.CompiledPlanJson;
+import static org.apache.flink.table.functions.FunctionIdentifier.normalizeName;
+import static org.apache.flink.table.functions.FunctionIdentifier.normalizeObjectIdentifier;
+
+import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.postgres.KernelFunction;
 import java.util.HashMap;
@@ -13,7 +15,6 @@ import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.catalog.CatalogFunction;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.exceptions.FunctionNotExistException;
-import org.apache.flink.table.functions.FunctionIdentifier;
 import org.apache.flink.table.operations.Operation;
 import org.apache.flink.table.operations.ddl.CreateCatalogFunctionOperation;
 import org.apache.flink.table.operations.ddl.CreateTempSystemFunctionOperation;
@@ -37,14 +38,11 @@ public final class TemporaryFunctions {
     /** Takes note of any statement that has run. */
     public void note(Operation operation) {
         if (operation instanceof CreateTempSystemFunctionOperation create) {
-            declare(
-                    FunctionIdentifier.normalizeName(create.getFunctionName()),
-                    create.getCatalogFunction(),
-                    create.isIgnoreIfExists());
+            declare(normalizeName(create.getFunctionName()), create.getCatalogFunction(), create.isIgnoreIfExists());
         } else if (operation instanceof CreateCatalogFunctionOperation create && create.isTemporary()) {
             declare(name(create.getFunctionIdentifier()), create.getCatalogFunction(), create.isIgnoreIfExists());
         } else if (operation instanceof DropTempSystemFunctionOperation drop) {
-            declared.remove(FunctionIdentifier.normalizeName(drop.getFunctionName()));
+            declared.remove(normalizeName(drop.getFunctionName()));
         } else if (operation instanceof DropCatalogFunctionOperation drop && drop.isTemporary()) {
             declared.remove(name(drop.getFunctionIdentifier()));
         }
@@ -59,41 +57,29 @@ public final class TemporaryFunctions {
     }
 
     private static String name(ObjectIdentifier identifier) {
-        return FunctionIdentifier.normalizeObjectIdentifier(identifier).asSerializableString();
+        return normalizeObjectIdentifier(identifier).asSerializableString();
     }
 
     /** Classes by name of the functions that a plan calls without saying what they are. */
-    public Map<String, String> calledBy(String planJson) {
+    public Map<String, String> calledBy(List<FunctionIdentifier> functions) {
         Map<String, String> called = new TreeMap<>();
-        CompiledPlanJson.parse(planJson).nodes().forEach(node -> collect(node, called));
+        for (FunctionIdentifier function : functions) {
+            if (function instanceof FunctionIdentifier.SystemFunction system) {
+                String name = normalizeName(system.name());
+                if (declared.containsKey(name)) {
+                    called.put(name, declared.get(name));
+                } else if (Kernel.parse(name).isPresent()) {
+                    called.put(name, KernelFunction.class.getName());
+                }
+            } else if (function instanceof FunctionIdentifier.CatalogFunction it && it.className() == null) {
+                String name = name(it.identifier());
+                String className = declared.containsKey(name) ? declared.get(name) : inCatalog(it.identifier());
+                if (className != null) {
+                    called.put(name, className);
+                }
+            }
+        }
         return called;
-    }
-
-    private void collect(JsonNode json, Map<String, String> called) {
-        if (json.has("systemName")) {
-            String name =
-                    FunctionIdentifier.normalizeName(json.get("systemName").asText());
-            if (declared.containsKey(name)) {
-                called.put(name, declared.get(name));
-            } else if (Kernel.parse(name).isPresent()) {
-                called.put(name, KernelFunction.class.getName());
-            }
-        } else if (json.has("catalogName") && !json.has("class")) {
-            ObjectIdentifier identifier = identifier(json.get("catalogName").asText());
-            String name = name(identifier);
-            String className = declared.containsKey(name) ? declared.get(name) : inCatalog(identifier);
-            if (className != null) {
-                called.put(name, className);
-            }
-        }
-        for (JsonNode child : json) {
-            collect(child, called);
-        }
-    }
-
-    private static ObjectIdentifier identifier(String serialized) {
-        List<String> parts = SerializedIdentifier.parts(serialized);
-        return ObjectIdentifier.of(parts.get(0), parts.get(1), parts.get(2));
     }
 
     private @Nullable String inCatalog(ObjectIdentifier name) {

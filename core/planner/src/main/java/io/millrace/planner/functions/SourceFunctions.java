@@ -1,10 +1,9 @@
 package io.millrace.planner.functions;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.CodeArchive;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.planner.result.FunctionCode;
 import io.millrace.planner.result.FunctionSources;
 import io.millrace.planner.result.PlannedScript;
@@ -139,18 +138,11 @@ public final class SourceFunctions {
     }
 
     /** Null if the plan needs no source code. */
-    public @Nullable FunctionCode codeOf(String planJson) {
+    public @Nullable FunctionCode codeOf(List<FunctionIdentifier> functions) {
         Map<String, PythonFunction> called = new TreeMap<>();
-        for (JsonNode node : python.isEmpty()
-                ? List.<JsonNode>of()
-                : CompiledPlanJson.parse(planJson).nodes()) {
-            node.findValuesAsText("pythonName").forEach(name -> called.put(name, pythonFunction(name)));
-            if (node.findValuesAsText("systemName").stream().anyMatch(python::containsKey)) {
-                throw new MillraceException(
-                        ErrorCode.SQL,
-                        "A query that Flink's optimizer plans cannot call a Python function",
-                        "Call the function in a materialized view of its own, and read that.",
-                        null);
+        for (FunctionIdentifier function : functions) {
+            if (function instanceof FunctionIdentifier.Python it) {
+                called.put(it.name(), pythonFunction(it.name()));
             }
         }
         return FunctionCode.of(Map.of(), new FunctionSources(called, java));

@@ -1,7 +1,6 @@
 package io.millrace.planner.result;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
@@ -84,9 +83,7 @@ public record FunctionCode(
     /** The classes of the functions that a script calls, including calls that the planner has replaced by their constant results. */
     public static Set<String> classesCalledBy(Script script, PlannedScript planned) {
         Set<String> classes = new TreeSet<>(planned.functions().values());
-        CompiledPlanJson.parse(planned.planJson())
-                .nodes()
-                .forEach(node -> classes.addAll(node.findValuesAsText("class")));
+        classes.addAll(planned.compiled().classes());
         for (SqlStatement definition : script.statements()) {
             if (definition.kind() == StatementKind.CREATE_FUNCTION
                     && !definition.isPythonFunction()

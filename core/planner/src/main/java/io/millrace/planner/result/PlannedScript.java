@@ -6,6 +6,7 @@ import io.millrace.base.CodeArchive;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.Plan;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlPosition;
@@ -59,32 +60,6 @@ public record PlannedScript(
         revision = revision == null ? PlannerRevision.UNKNOWN : revision;
     }
 
-    /** A script as the planner makes it, before the code of its functions is known. */
-    public PlannedScript(
-            String planJson,
-            Map<String, String> configuration,
-            List<PlannedTable> tables,
-            List<Insert> inserts,
-            List<String> jars,
-            Map<String, String> functions,
-            List<SqlFile> files,
-            String sql,
-            List<SqlWarning> warnings,
-            PlannerRevision revision) {
-        this(
-                new PlanDocument(planJson),
-                configuration,
-                tables,
-                inserts,
-                jars,
-                functions,
-                files,
-                sql,
-                warnings,
-                null,
-                revision);
-    }
-
     /** A script without warnings. */
     public PlannedScript(
             String planJson,
@@ -95,17 +70,23 @@ public record PlannedScript(
             Map<String, String> functions,
             List<SqlFile> files,
             String sql) {
-        this(planJson, configuration, tables, inserts, jars, functions, files, sql, List.of(), PlannerRevision.UNKNOWN);
+        this(
+                new PlanDocument(planJson),
+                configuration,
+                tables,
+                inserts,
+                jars,
+                functions,
+                files,
+                sql,
+                List.of(),
+                null,
+                PlannerRevision.UNKNOWN);
     }
 
     /** @param userClasses the parent of its {@link #classLoader} */
     public Plan plan(ClassLoader userClasses) {
         return compiled.plan(classLoader(userClasses));
-    }
-
-    /** The form in which the plan is stored, and given to Flink. */
-    public String planJson() {
-        return compiled.json();
     }
 
     /** The same for this SQL. */
@@ -124,19 +105,9 @@ public record PlannedScript(
                 compiled, configuration, newTables, inserts, jars, functions, files, sql, warnings, code, revision);
     }
 
-    public PlannedScript withPlan(String newPlanJson) {
+    public PlannedScript withPlan(PlanDocument newPlan) {
         return new PlannedScript(
-                new PlanDocument(newPlanJson),
-                configuration,
-                tables,
-                inserts,
-                jars,
-                functions,
-                files,
-                sql,
-                warnings,
-                code,
-                revision);
+                newPlan, configuration, tables, inserts, jars, functions, files, sql, warnings, code, revision);
     }
 
     public PlannedScript withCode(@Nullable FunctionCode newCode) {

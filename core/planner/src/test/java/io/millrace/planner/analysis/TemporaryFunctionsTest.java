@@ -57,7 +57,7 @@ class TemporaryFunctionsTest {
         assertThat(planned.functions())
                 .containsExactlyInAnyOrderEntriesOf(
                         Map.of("twice", TWICE, "`default_catalog`.`default_database`.`half`", HALF));
-        assertThat(planned.planJson())
+        assertThat(planned.compiled().json())
                 .as("the class of a function of the catalog")
                 .contains(TWICE);
         assertThat(plan(sql, options)).as("from the cache").isEqualTo(planned);

@@ -35,7 +35,7 @@ class AggregateSyntaxTest {
     }
 
     private static String plan(String query) {
-        return SESSION.planQuery(statement(query), true).script().planJson();
+        return SESSION.planQuery(statement(query), true).script().compiled().json();
     }
 
     @Test

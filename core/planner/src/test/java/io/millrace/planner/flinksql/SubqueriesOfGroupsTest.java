@@ -44,7 +44,7 @@ class SubqueriesOfGroupsTest {
 
         PlannedScript planned = Planner.plan(script, PlannerOptions.defaults().withCacheDirectory(null));
 
-        assertThat(PlanReader.read(planned.planJson()).roots()).hasSize(1);
+        assertThat(PlanReader.read(planned.compiled().json()).roots()).hasSize(1);
     }
 
     @ParameterizedTest

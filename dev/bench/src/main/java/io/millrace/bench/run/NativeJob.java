@@ -17,7 +17,6 @@ import io.millrace.engine.run.Resumed;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.Plan;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.PlannedScript;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,7 +65,7 @@ public final class NativeJob implements Job {
      * @throws NotNativeException with the first reason why the engine does not run the plan
      */
     static Graph translate(PlannedScript planned) {
-        Plan plan = PlanReader.read(planned.planJson());
+        Plan plan = planned.compiled().plan();
         Configuration configuration = Configuration.fromMap(planned.configuration());
         FunctionClasses functions = new FunctionClasses(NativeJob.class.getClassLoader(), planned.functions());
         try (GraphCompiler compiler = GraphCompiler.prepare(plan, BenchConnectors.create(), configuration, functions)) {

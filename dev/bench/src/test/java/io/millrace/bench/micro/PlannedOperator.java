@@ -82,7 +82,7 @@ final class PlannedOperator {
     static PlannedOperator of(String name, String sql) throws Exception {
         PlannedScript planned = Planner.plan(
                 Script.of("benchmark.sql", sql), PlannerOptions.defaults().withCacheDirectory(null));
-        Plan plan = PlanReader.read(planned.planJson());
+        Plan plan = PlanReader.read(planned.compiled().json());
         FunctionClasses functions = new FunctionClasses(PlannedOperator.class.getClassLoader(), planned.functions());
         try (GraphCompiler compiler = GraphCompiler.prepare(
                 plan, BenchConnectors.create(), Configuration.fromMap(planned.configuration()), functions)) {

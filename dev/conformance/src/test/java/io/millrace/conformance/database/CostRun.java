@@ -58,7 +58,7 @@ final class CostRun {
         this.connectors =
                 new NativeQuery.Tables(all.stream().map(CostTables.Table::input).toList());
         try (GraphCompiler compiler = GraphCompiler.prepare(
-                PlanReader.read(script.planJson()),
+                PlanReader.read(script.compiled().json()),
                 connectors,
                 Configuration.fromMap(script.configuration()),
                 new FunctionClasses(getClass().getClassLoader(), script.functions()))) {

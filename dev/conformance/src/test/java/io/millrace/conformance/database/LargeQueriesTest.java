@@ -42,7 +42,8 @@ class LargeQueriesTest {
             long began = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
             String plan = SESSION.planQuery(PostgresView.statement(sql), true)
                     .script()
-                    .planJson();
+                    .compiled()
+                    .json();
             System.out.println(size + " x " + step + ": "
                     + (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - began) / 1_000_000 + " ms");
             assertThat(CompiledPlanJson.parse(plan).nodes()).hasSizeLessThan(20 * size);

@@ -40,13 +40,16 @@ class NativePlannerTest {
                 "SELECT m FROM (SELECT id, PROCTIME() AS p FROM notes) o JOIN low FOR SYSTEM_TIME AS OF o.p ON low.id = o.id";
         assertThat(session.planQuery(MaintainedTable.statement(sql), true)
                         .script()
-                        .planJson())
+                        .compiled()
+                        .json())
                 .contains("stream-exec-lookup-join");
     }
 
     private Plan plan(String sql) {
-        return PlanReader.read(
-                session.planQuery(MaintainedTable.statement(sql), true).script().planJson());
+        return PlanReader.read(session.planQuery(MaintainedTable.statement(sql), true)
+                .script()
+                .compiled()
+                .json());
     }
 
     @ParameterizedTest
@@ -147,7 +150,7 @@ class NativePlannerTest {
                 "SELECT COUNT(*) AS c, MAX(id) AS m FROM items i WHERE n < (SELECT MAX(n) FROM notes o WHERE o.id <> i.id)";
         PlannedScript stored =
                 new ObjectMapper().readValue(new File("src/test/resources/plans/stored.json"), PlannedScript.class);
-        assertThat(PlanReader.read(stored.planJson()).isFinal()).isTrue();
+        assertThat(PlanReader.read(stored.compiled().json()).isFinal()).isTrue();
         MaintainedTable view = new MaintainedTable(stored, InputTables.ALL);
         DataMaker maker = new DataMaker(Choices.ofSeed(1));
         List<TableData> data =
@@ -191,7 +194,8 @@ class NativePlannerTest {
                                 "test",
                                 "INSERT INTO log SELECT n FROM notes; INSERT INTO log SELECT id FROM notes WHERE b")
                         .statements())
-                .planJson());
+                .compiled()
+                .json());
         assertThat(Explain.text(plan)).containsOnlyOnce("Sink(").containsOnlyOnce("TableSourceScan(");
     }
 

@@ -18,6 +18,7 @@ import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.Match;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.PlannedQuery;
 import io.millrace.planner.result.PlannedScript;
@@ -93,10 +94,10 @@ final class NativeQuery {
     /** With the semantics of patterns that stored plans of Flink's optimizer have. */
     static NativeQuery withFlinksPatterns(PlannedQuery query, Collection<InputTable> inputs) {
         PlannedScript script = query.script();
-        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.planJson());
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.compiled().json());
         plan.nodes().forEach(node -> node.withObjectProperty("configuration").remove(Match.STANDARD_SEMANTICS));
         return new NativeQuery(
-                script.withPlan(plan.toJson()),
+                script.withPlan(new PlanDocument(plan.toJson())),
                 query.collection(),
                 query.columns().size(),
                 inputs);
@@ -105,9 +106,9 @@ final class NativeQuery {
     /** If a script asks for it, the tables that give all changes are topics of a CDC tool, whose events may be repeated. */
     private static String planOf(PlannedScript script) {
         if (!KeyedChangelogs.isOn(script.configuration())) {
-            return script.planJson();
+            return script.compiled().json();
         }
-        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.planJson());
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.compiled().json());
         plan.options().stream()
                 .filter(options -> options.path("changelog-mode").asText().equals(InputTable.Stream.CHANGELOG.kinds))
                 .forEach(options -> options.put("format", "debezium-json").put("topic", "changes"));

@@ -117,7 +117,7 @@ class PlanCorrectionsTest {
         PlannedScript script = plan("SELECT s.n, COUNT(*) FROM (SELECT *, PROCTIME() AS t FROM items) i"
                 + " JOIN stamps FOR SYSTEM_TIME AS OF i.t AS s ON s.id = i.n GROUP BY s.n");
 
-        assertThat(PlanReader.read(script.planJson()).nodes())
+        assertThat(PlanReader.read(script.compiled().json()).nodes())
                 .filteredOn(LookupJoin.class::isInstance)
                 .map(LookupJoin.class::cast)
                 .singleElement()

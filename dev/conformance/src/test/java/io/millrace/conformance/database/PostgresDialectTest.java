@@ -99,7 +99,7 @@ class PostgresDialectTest {
     }
 
     private static long joinsWithDocument(String text) {
-        return PlanReader.read(query(text).script().planJson()).nodes().stream()
+        return PlanReader.read(query(text).script().compiled().json()).nodes().stream()
                 .filter(node -> node instanceof Join
                         && node.outputType().getFieldNames().contains("doc"))
                 .count();
@@ -169,7 +169,7 @@ class PostgresDialectTest {
             rank             | SELECT DISTINCT ON (id) id, n FROM t ORDER BY id, n DESC
             """)
     void streamingQueriesGetFlinksNodes(String node, String sql) {
-        assertThat(query(sql).script().planJson()).contains(node + "_");
+        assertThat(query(sql).script().compiled().json()).contains(node + "_");
     }
 
     @ParameterizedTest
@@ -188,7 +188,7 @@ class PostgresDialectTest {
                 read("CREATE OR REPLACE MATERIALIZED VIEW recent AS SELECT id FROM t WHERE " + condition)
                         .statements());
 
-        assertThat(planned.planJson()).contains("millrace.temporal-filters");
+        assertThat(planned.compiled().json()).contains("millrace.temporal-filters");
         assertThat(planned.warnings()).extracting(SqlWarning::message).noneMatch(message -> message.contains("once"));
     }
 
@@ -284,7 +284,7 @@ class PostgresDialectTest {
         PlannedQuery query = throughView("WITH own AS (TABLE plain) SELECT p.* FROM ML_PREDICT(" + table
                 + ", MODEL score, DESCRIPTOR(id), MAP['timeout', '7 s']) p (key)");
         assertThat(columns(query)).containsExactly("key INT", "ts TIMESTAMP(3)", "risk FLOAT", "id STRING");
-        assertThat(query.script().planJson()).contains("ml-predict", "7 s");
+        assertThat(query.script().compiled().json()).contains("ml-predict", "7 s");
     }
 
     @ParameterizedTest
@@ -306,7 +306,7 @@ class PostgresDialectTest {
 
     private static List<JsonNode> pattern(PlannedQuery query) {
         List<JsonNode> found = new ArrayList<>();
-        CompiledPlanJson.parse(query.script().planJson())
+        CompiledPlanJson.parse(query.script().compiled().json())
                 .nodes()
                 .forEach(node -> found.addAll(node.findValues("matchSpec")));
         return found;
@@ -333,7 +333,8 @@ class PostgresDialectTest {
     /** The kind of each node, with the functions and operators that it calls. */
     private static List<String> nodes(PlannedQuery query) {
         List<String> nodes = new ArrayList<>();
-        for (JsonNode node : CompiledPlanJson.parse(query.script().planJson()).nodes()) {
+        for (JsonNode node :
+                CompiledPlanJson.parse(query.script().compiled().json()).nodes()) {
             nodes.add(node.path("type").asText()
                     + node.findValuesAsText("internalName")
                     + node.findValuesAsText("systemName"));
@@ -348,7 +349,7 @@ class PostgresDialectTest {
                 "SELECT 2 AS a, 'x' AS id, id AS b, dateadd(month, a - 1, date '2026-01-31')::text AS next FROM t");
 
         assertThat(columns(query)).containsExactly("a INT", "id STRING", "b INT", "next STRING");
-        assertThat(query.script().planJson()).contains("\"2026-02-28 00:00:00\"");
+        assertThat(query.script().compiled().json()).contains("\"2026-02-28 00:00:00\"");
     }
 
     @Test
@@ -399,7 +400,8 @@ class PostgresDialectTest {
 
         assertThat(query("SELECT shout(label('a@b', 1)), domain(\"Name\") FROM t")
                         .script()
-                        .planJson())
+                        .compiled()
+                        .json())
                 .contains("\"b 2\"", "shout", "pg$splitpart$text");
         assertThat(SESSION.planQuery(
                                 Script.of("q.sql", "SELECT label(label('a@b@c', 1) || '@d', 2)")
@@ -407,7 +409,8 @@ class PostgresDialectTest {
                                         .get(0),
                                 true)
                         .script()
-                        .planJson())
+                        .compiled()
+                        .json())
                 .contains("\"d 3\"");
         assertThatThrownBy(
                         () -> SESSION.execute(Script.of("f.sql", "CREATE FUNCTION bad(n INT) RETURNS INT\nRETURN m + 1")
@@ -445,7 +448,9 @@ class PostgresDialectTest {
                 .containsExactly("STRING", "BIGINT NOT NULL");
         assertThat(planned.sinks().get(0).options()).containsEntry("default-order", "-sum");
         assertThat(planned.configuration()).doesNotContainKey(SqlDialect.KEY);
-        assertThat(Planner.plan(Script.of("stored", planned.sql()), OPTIONS).planJson())
-                .isEqualTo(planned.planJson());
+        assertThat(Planner.plan(Script.of("stored", planned.sql()), OPTIONS)
+                        .compiled()
+                        .json())
+                .isEqualTo(planned.compiled().json());
     }
 }

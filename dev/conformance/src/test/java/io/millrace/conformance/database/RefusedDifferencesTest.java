@@ -96,9 +96,10 @@ class RefusedDifferencesTest {
     @Test
     void aColumnHasItsCollationWithOrWithoutADefault() {
         String query = "SELECT min(declared) AS a, upper(max(name COLLATE \"C\")) AS b FROM t";
-        assertThat(plan(SESSION, query).planJson()).contains("icu:en-US", "collate:text:ascii");
+        assertThat(plan(SESSION, query).compiled().json()).contains("icu:en-US", "collate:text:ascii");
         assertThat(plan(PostgresView.session(List.of(TABLE), "UTC", "sv"), query)
-                        .planJson())
+                        .compiled()
+                        .json())
                 .contains("icu:en-US", "collate:text:ascii");
     }
 }

@@ -134,7 +134,7 @@ class TemporalFiltersTest {
                 statement("CREATE MATERIALIZED VIEW kept AS SELECT * FROM fresh"),
                 statement("INSERT INTO log SELECT * FROM fresh")));
         Plan plan = SoundPlan.of(
-                        PlanReader.read(both.planJson()), scan -> Set.of(RowKind.INSERT), sink -> true, Map.of())
+                        PlanReader.read(both.compiled().json()), scan -> Set.of(RowKind.INSERT), sink -> true, Map.of())
                 .plan();
 
         Map<Boolean, List<PlanNode>> bySink = new HashMap<>();

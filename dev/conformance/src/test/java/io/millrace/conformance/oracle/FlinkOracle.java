@@ -64,10 +64,11 @@ final class FlinkOracle implements AutoCloseable {
         return new Planned(
                 query.insertInto(SINK).compilePlan(),
                 NativePlanner.plan(
-                        environment,
-                        environment.createStatementSet().addInsert(SINK, query),
-                        table -> false,
-                        (name, stage) -> {}),
+                                environment,
+                                environment.createStatementSet().addInsert(SINK, query),
+                                table -> false,
+                                (name, stage) -> {})
+                        .json(),
                 environment.getConfig().getConfiguration());
     }
 

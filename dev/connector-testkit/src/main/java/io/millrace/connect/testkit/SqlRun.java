@@ -18,7 +18,6 @@ import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.OnLostRows;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.result.PlannedScript;
@@ -119,7 +118,7 @@ public final class SqlRun {
         }
         FunctionClasses functions = new FunctionClasses(SqlRun.class.getClassLoader(), planned.functions());
         try (GraphCompiler compiler = GraphCompiler.prepare(
-                PlanReader.read(planned.planJson()),
+                planned.compiled().plan(),
                 connectors(others),
                 Configuration.fromMap(Map.copyOf(planned.configuration())),
                 functions)) {

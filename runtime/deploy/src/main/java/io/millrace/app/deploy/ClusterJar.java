@@ -1,6 +1,5 @@
 package io.millrace.app.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.job.JobMain;
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.pipeline.PipelineRuntime;
@@ -15,7 +14,6 @@ import io.millrace.expression.ExpressionCompiler;
 import io.millrace.flink.job.JobJar;
 import io.millrace.plan.engines.EarlierPlans;
 import io.millrace.plan.expression.ConstantEvaluator;
-import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.python.WorkerScripts;
@@ -82,13 +80,10 @@ final class ClusterJar {
     }
 
     private void add(PlannedScript script, Consumer<Map<String, String>> addTable) {
-        CompiledPlanJson plan = CompiledPlanJson.parse(script.planJson());
-        for (JsonNode table : plan.resolvedTables()) {
-            addTable.accept(Json.mapper().convertValue(table.path("options"), Options.class));
-        }
-        for (JsonNode model : plan.resolvedModels()) {
-            add(ModelProviderFactory.class, model.at("/options/provider").asText());
-        }
+        script.compiled().optionsOfTables().forEach(addTable);
+        script.compiled()
+                .optionsOfModels()
+                .forEach(options -> add(ModelProviderFactory.class, options.getOrDefault("provider", "")));
     }
 
     private void addNative(Map<String, String> options, ConnectorRegistry connectors) {
@@ -109,11 +104,6 @@ final class ClusterJar {
                 .filter(provider -> provider.get().identifier().equals(identifier))
                 .forEach(provider -> jar.with(Connector.class, provider.type()));
         addFormats(options);
-    }
-
-    /** The options of a table by their names. */
-    private static final class Options extends java.util.HashMap<String, String> {
-        private static final long serialVersionUID = 1;
     }
 
     private void add(Map<String, String> options) {

@@ -1,11 +1,9 @@
 package io.millrace.app.job;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.connect.ConnectorRegistry;
 import io.millrace.connect.kafka.FedConnector;
 import io.millrace.data.Secrets;
-import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,20 +14,20 @@ final class FeedPasswords {
 
     /** A placeholder for each secret that a script uses only as the password of a feed, by its reference. */
     static Map<String, String> placeholders(PlannedScript script, ConnectorRegistry connectors) {
-        CompiledPlanJson plan = CompiledPlanJson.parse(script.planJson());
         Map<String, String> placeholders = new HashMap<>();
-        for (JsonNode node : plan.nodes()) {
-            if (CompiledPlanJson.optionsOf(CompiledPlanJson.sourceTable(node)) instanceof ObjectNode options
-                    && options.has("password")
-                    && connectors.find(options.path("connector").asText()) instanceof FedConnector) {
+        PlanDocument rest = script.compiled().withOptionsOfScans(options -> {
+            if (options.containsKey("password")
+                    && connectors.find(options.getOrDefault("connector", "")) instanceof FedConnector) {
                 Secrets.REFERENCE
-                        .matcher(options.remove("password").asText())
+                        .matcher(options.remove("password"))
                         .results()
                         .forEach(reference -> placeholders.put(reference.group(), "unused"));
             }
-        }
-        String otherUses = plan.nodes().toString() + script.configuration();
-        placeholders.keySet().removeIf(otherUses::contains);
+        });
+        placeholders
+                .keySet()
+                .removeIf(reference -> rest.mentions(reference)
+                        || script.configuration().toString().contains(reference));
         return placeholders;
     }
 }

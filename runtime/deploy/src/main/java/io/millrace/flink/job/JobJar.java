@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -39,9 +38,6 @@ import java.util.zip.ZipOutputStream;
 public final class JobJar {
     /** The same time for all entries, so that the same job is the same file. */
     private static final long WRITTEN_MILLIS = 1_600_000_000_000L;
-
-    /** A function that a plan holds as an object. */
-    private static final Pattern CLASS_IN_PLAN = Pattern.compile("\"class\"\\s*:\\s*\"([\\w.$]+)\"");
 
     /** All jobs have the kernels, which name this library of 15 MB. Only collations and users' functions call it. */
     private static final String ICU = "icu4j";
@@ -74,11 +70,7 @@ public final class JobJar {
         needed.add(main.getName());
         for (PlannedScript script : scripts) {
             script.functions().values().forEach(needed::add);
-            CLASS_IN_PLAN
-                    .matcher(script.planJson())
-                    .results()
-                    .map(found -> found.group(1))
-                    .forEach(needed::add);
+            script.compiled().classes().forEach(needed::add);
         }
     }
 
@@ -138,7 +130,7 @@ public final class JobJar {
     private Set<Path> libraries() {
         Set<Path> all = new LinkedHashSet<>(needed.libraries());
         if (scripts.stream()
-                .noneMatch(script -> CollatedType.mayBeIn(script.planJson())
+                .noneMatch(script -> script.compiled().mentions(CollatedType.PREFIX)
                         || !script.jars().isEmpty()
                         || !script.functionSources().java().isEmpty())) {
             all.removeIf(jar -> FlinkDistribution.artifact(jar.toString()).equals(ICU));

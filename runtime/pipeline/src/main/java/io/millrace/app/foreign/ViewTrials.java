@@ -10,7 +10,6 @@ import io.millrace.connect.feed.ForeignSchema.View;
 import io.millrace.data.MillraceException;
 import io.millrace.operators.Volatility;
 import io.millrace.plan.Calc;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.analysis.FrozenClocks;
 import io.millrace.planner.catalog.ProjectFiles;
@@ -189,7 +188,7 @@ final class ViewTrials {
     }
 
     private static boolean isChanging(PlannedScript script) {
-        return PlanReader.read(script.planJson()).nodes().stream()
+        return script.compiled().plan().nodes().stream()
                 .anyMatch(node -> node instanceof Calc calc
                         && Stream.concat(calc.projection().stream(), Stream.ofNullable(calc.condition()))
                                 .anyMatch(Volatility::readsClockOrChance));

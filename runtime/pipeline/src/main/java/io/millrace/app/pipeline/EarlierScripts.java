@@ -1,5 +1,6 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
 import java.nio.file.Path;
@@ -7,16 +8,16 @@ import java.util.ServiceLoader;
 
 /** Adapts the scripts that earlier releases have stored, where no migration can: their text names their state. */
 public interface EarlierScripts {
-    /** The JSON of the plan as it has to run, for a script from before planners had revisions. */
-    String planToRun(PlannedScript script);
+    /** The plan as it has to run, for a script from before planners had revisions. */
+    PlanDocument planToRun(PlannedScript script);
 
     /**
-     * The JSON of the plan with the positions that were left for its first start, if there are any.
+     * The plan with the positions that were left for its first start, if there are any.
      *
      * @param folder that of the pipeline
      * @param hasSnapshot whether the pipeline has positions of its own by now
      */
-    String withStartOffsets(String planJson, Path folder, boolean hasSnapshot);
+    PlanDocument withStartOffsets(PlanDocument plan, Path folder, boolean hasSnapshot);
 
     /**
      * Whether all statements of a file share one state. They stay one pipeline until the file is edited.

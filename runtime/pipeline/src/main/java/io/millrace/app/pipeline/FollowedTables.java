@@ -2,7 +2,6 @@ package io.millrace.app.pipeline;
 
 import io.millrace.connect.FollowedByDigest;
 import io.millrace.plan.TableSourceScan;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import java.util.List;
@@ -23,7 +22,7 @@ public final class FollowedTables {
                 || !script.sinks().stream().allMatch(PlannedTable::isServed)) {
             return List.of();
         }
-        Set<String> scanned = PlanReader.read(script.planJson()).nodes().stream()
+        Set<String> scanned = script.compiled().plan().nodes().stream()
                 .filter(TableSourceScan.class::isInstance)
                 .map(scan -> ((TableSourceScan) scan).source().table().displayName())
                 .map(MarkedSources::unquoted)

@@ -14,15 +14,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** Reads from scripts what they want alerts for, and tells whoever raises them. */
 public final class PipelineAlerts {
-    private static final String PREFIX = "alert.";
-
-    /** An option {@code alert.*} in the JSON of a plan, where options are sorted and {@code connector} comes behind. */
-    private static final Pattern IN_PLAN =
-            Pattern.compile("\"alert\\.[a-z-]+\"\\s*:\\s*\"(?:[^\"\\\\]++|\\\\.)*+\",\\s*");
+    /** These options compute nothing: a pipeline keeps its state when they change. */
+    static final String PREFIX = "alert.";
 
     private final Consumer<Declaration> alerting;
     private final List<Receiver> receivers;
@@ -99,12 +95,7 @@ public final class PipelineAlerts {
         return key.startsWith(PREFIX);
     }
 
-    /** A plan without these options. They compute nothing: a pipeline keeps its state when they change. */
-    static String without(String planJson) {
-        return planJson.contains("\"alert.") ? IN_PLAN.matcher(planJson).replaceAll("") : planJson;
-    }
-
-    /** The same for the objective among a script's options. */
+    /** A script's options without its objective, which computes nothing either. */
     static SortedMap<String, String> without(Map<String, String> configuration) {
         SortedMap<String, String> rest = new TreeMap<>(configuration);
         rest.remove(ObjectiveOption.OPTION.key());

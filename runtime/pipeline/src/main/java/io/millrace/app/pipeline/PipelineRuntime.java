@@ -174,7 +174,7 @@ public final class PipelineRuntime implements AutoCloseable {
     private static List<String> changedCalls(PlannedScript old, PlannedScript next) {
         return old.changedFunctions(next).stream()
                 .filter(name ->
-                        old.functions().containsValue(name) || old.planJson().contains('"' + name + '"'))
+                        old.functions().containsValue(name) || old.compiled().mentions('"' + name + '"'))
                 .toList();
     }
 

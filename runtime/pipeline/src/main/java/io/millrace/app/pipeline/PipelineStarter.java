@@ -160,9 +160,9 @@ public final class PipelineStarter {
         SqlWarning.aboutResults(newest.warnings()).forEach(warning -> terminal.say(warning.render()));
 
         FunctionClasses functions = functions(script);
-        String json = states == null ? script.planJson() : states.withStartOffsets(name, script.planJson());
         Plan plan = StoredPlan.toRun(
-                json.equals(script.planJson()) ? script : script.withPlan(json), functions.classLoader());
+                states == null ? script : script.withPlan(states.withStartOffsets(name, script.compiled())),
+                functions.classLoader());
 
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
             requireSupported(compiler, script);

@@ -11,6 +11,7 @@ import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.StandbyReplica;
 import io.millrace.engine.run.StateSettings;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,10 +147,10 @@ public final class PipelineStates {
     }
 
     /** See {@link EarlierScripts#withStartOffsets}. */
-    String withStartOffsets(String pipeline, String planJson) {
+    PlanDocument withStartOffsets(String pipeline, PlanDocument plan) {
         boolean hasSnapshot =
                 folderOf(pipeline).filter(StateFolder::hasSnapshot).isPresent();
-        return EarlierScripts.load().withStartOffsets(planJson, root.resolve(pipeline), hasSnapshot);
+        return EarlierScripts.load().withStartOffsets(plan, root.resolve(pipeline), hasSnapshot);
     }
 
     /** Where served tables keep their files: beside the states, because both belong to the same log. */

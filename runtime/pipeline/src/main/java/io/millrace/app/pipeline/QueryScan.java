@@ -1,6 +1,5 @@
 package io.millrace.app.pipeline;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.data.Batch;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -12,7 +11,6 @@ import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.ShadowMemory;
-import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.store.RowSnapshot;
@@ -26,7 +24,6 @@ import io.millrace.sql.text.SqlState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,7 +85,8 @@ public final class QueryScan implements Scannable.Scan {
         this.table = table;
         this.reader = reader;
         this.onClose = onClose;
-        PlannedScript bounded = untilNow(query, runtime.traits());
+        PlannedScript bounded =
+                query.withPlan(query.compiled().withOptions(options -> untilNow(options, runtime.traits())));
         runtime.check(bounded);
         ProjectRelations.TransactionRows transaction = reader.transaction();
         Graph linked = runtime.link(
@@ -110,36 +108,19 @@ public final class QueryScan implements Scannable.Scan {
         }
     }
 
-    private static PlannedScript untilNow(PlannedScript query, TableTraits traits) {
-        CompiledPlanJson plan = CompiledPlanJson.parseExact(query.planJson());
-        for (ObjectNode options : plan.options()) {
-            Map<String, String> given = new HashMap<>();
-            options.properties()
-                    .forEach(option ->
-                            given.put(option.getKey(), option.getValue().asText()));
-            if (!traits.isInKafka(new PlannedTable("", "", false, List.of(), List.of(), given, false, false))) {
-                options.remove(FOLLOWING);
-                continue;
-            }
-            options.remove("properties.group.id");
-            if (!Set.of("timestamp", "specific-offsets")
-                    .contains(options.path("scan.bounded.mode").asText())) {
-                options.put("scan.bounded.mode", "latest-offset");
-            }
-            if (!traits.startsAtBeginning(new PlannedTable("", "", false, List.of(), List.of(), given, false, false))) {
-                options.put("scan.startup.mode", "earliest-offset");
-            }
+    private static void untilNow(Map<String, String> options, TableTraits traits) {
+        PlannedTable table = new PlannedTable("", "", false, List.of(), List.of(), Map.copyOf(options), false, false);
+        if (!traits.isInKafka(table)) {
+            FOLLOWING.forEach(options::remove);
+            return;
         }
-        return new PlannedScript(
-                        plan.toJson(),
-                        query.configuration(),
-                        query.tables(),
-                        query.inserts(),
-                        query.jars(),
-                        query.functions(),
-                        query.files(),
-                        query.sql())
-                .withCode(query.code());
+        options.remove("properties.group.id");
+        if (!Set.of("timestamp", "specific-offsets").contains(options.getOrDefault("scan.bounded.mode", ""))) {
+            options.put("scan.bounded.mode", "latest-offset");
+        }
+        if (!traits.startsAtBeginning(table)) {
+            options.put("scan.startup.mode", "earliest-offset");
+        }
     }
 
     /** A table with a feed is read from the feed's topic, as a standby does. */

@@ -1,6 +1,5 @@
 package io.millrace.app.pipeline;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.AsyncCorrelate;
 import io.millrace.plan.Calc;
@@ -30,18 +29,14 @@ import io.millrace.plan.Values;
 import io.millrace.plan.VectorSearch;
 import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.expression.FunctionIdentifier;
-import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.postgres.Kernel;
-import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.spec.RecursionFunction;
 import io.millrace.planner.result.PlannedScript;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.jspecify.annotations.Nullable;
 
@@ -88,13 +83,9 @@ public record Repeatability(
             + "|LOCALTIME(STAMP)?|UNIX_TIMESTAMP|LISTAGG|FIRST_VALUE|LAST_VALUE|ANY_VALUE|LAG|LEAD|APPROX.*"
             + "|ARRAY_AGG|JSON_(ARRAY|OBJECT)AGG.*|(ARG_?)(MIN|MAX)|(MIN|MAX)_BY");
 
-    /** The properties by which a plan names a function that is not built in. */
-    private static final List<String> USER_FUNCTIONS = List.of("catalogName", "systemName", "pythonName", "class");
-
     public static Repeatability of(PlannedScript script, String table, ClassLoader userClasses) {
         Plan plan = script.plan(userClasses);
-        Map<Integer, JsonNode> json = new HashMap<>();
-        CompiledPlanJson.parse(script.planJson()).nodes().forEach(node -> json.put(CompiledPlanJson.id(node), node));
+        Map<Integer, List<FunctionIdentifier>> functions = script.compiled().functionsByNode();
         List<Sink> sinks = plan.roots().stream()
                 .filter(root -> root instanceof Sink sink && writes(sink, table))
                 .map(Sink.class::cast)
@@ -109,7 +100,7 @@ public record Repeatability(
                         .findFirst()
                         .orElse(null),
                 nodes.stream()
-                        .map(node -> doubt(node, json.get(node.id())))
+                        .map(node -> doubt(node, functions.getOrDefault(node.id(), List.of())))
                         .filter(Objects::nonNull)
                         .findFirst()
                         .orElse(null),
@@ -121,7 +112,7 @@ public record Repeatability(
         return identifier != null && identifier.getObjectName().equals(table);
     }
 
-    private static @Nullable String doubt(PlanNode node, JsonNode json) {
+    private static @Nullable String doubt(PlanNode node, List<FunctionIdentifier> functions) {
         if (!RELATIONAL.contains(node.getClass()) && PythonCall.of(node).isEmpty()) {
             return "the result of its " + name(node) + " can depend on when and in which order events arrive";
         } else if (node.state().stream().anyMatch(state -> state.ttlMillis() > 0)) {
@@ -132,23 +123,22 @@ public record Repeatability(
                 || node instanceof Sink) {
             return null;
         }
-        Stream<String> builtIn = json.findValuesAsText("internalName").stream()
-                .map(name -> name.replaceAll("^\\$|\\$\\d+$", ""))
-                .filter(UNSTABLE_FUNCTIONS.asMatchPredicate());
-        return Stream.concat(builtIn, USER_FUNCTIONS.stream().flatMap(name -> userFunctions(json, name)))
-                .map(function -> "function " + function + " need not give the same result twice")
+        return functions.stream()
+                .filter(Repeatability::isUnstable)
+                .map(function -> "function " + function.displayName() + " need not give the same result twice")
                 .findFirst()
                 .orElse(null);
     }
 
     /** The planner's own functions are deterministic. */
-    private static Stream<String> userFunctions(JsonNode node, String property) {
-        return node.findValuesAsText(property).stream()
-                .filter(name -> !name.startsWith("io.millrace.planner.") && !name.startsWith("org.apache.flink."))
-                .filter(name -> ExtraAggregate.parse(name).isEmpty())
-                .filter(name -> Kernel.parse(name).isEmpty())
-                .filter(name -> RecursionFunction.of(new FunctionIdentifier.SystemFunction(name))
-                        .isEmpty());
+    private static boolean isUnstable(FunctionIdentifier function) {
+        String name = function.displayName();
+        return function instanceof FunctionIdentifier.BuiltIn
+                ? UNSTABLE_FUNCTIONS.matcher(name).matches()
+                : !name.startsWith("io.millrace.planner.")
+                        && !name.startsWith("org.apache.flink.")
+                        && Kernel.parse(name).isEmpty()
+                        && RecursionFunction.of(function).isEmpty();
     }
 
     private static String name(PlanNode node) {

@@ -7,7 +7,6 @@ import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.plan.Plan;
-import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.FunctionCode;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -150,7 +149,6 @@ public record StoredPlan(PlannedScript script, boolean isWhole) {
     static Plan toRun(PlannedScript script, ClassLoader classes) {
         boolean mayLackNullKeys = script.revision().number() == PlannerRevision.UNKNOWN.number()
                 && script.sinks().stream().anyMatch(PlannedTable::isServed);
-        String json = mayLackNullKeys ? EarlierScripts.load().planToRun(script) : script.planJson();
-        return json.equals(script.planJson()) ? script.compiled().plan(classes) : PlanReader.read(json, classes);
+        return (mayLackNullKeys ? EarlierScripts.load().planToRun(script) : script.compiled()).plan(classes);
     }
 }

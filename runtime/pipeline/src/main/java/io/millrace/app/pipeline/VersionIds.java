@@ -1,24 +1,20 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.kafka.ServedIndex;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.result.FunctionCode;
 import io.millrace.planner.result.PlannedScript;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
-import java.util.regex.Pattern;
 
 /** Gives scripts the ids by which their states are known. A start asks for the id of one plan dozens of times. Thread-safe. */
 final class VersionIds {
-    /** The option of served tables in a plan, where options are sorted and so follow {@code connector}. It computes nothing. */
-    private static final Pattern INDEXES =
-            Pattern.compile(",\\s*\"" + ServedIndex.OPTION + "\"\\s*:\\s*\"(?:[^\"\\\\]++|\\\\.)*+\"");
 
     private final Addresses addresses;
 
-    /** By the JSON of a plan. */
-    private final Map<String, Known> known = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<PlanDocument, Known> known = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** @param rest all besides the plan that the id depends on */
     private record Known(String rest, String id) {}
@@ -47,14 +43,11 @@ final class VersionIds {
         if (code != null && code.zones() != null && !code.zones().isAssumed()) {
             rest += "\n" + code.zones().digests();
         }
-        Known last = known.get(script.planJson());
+        Known last = known.get(script.compiled());
         if (last == null || !last.rest().equals(rest)) {
-            String plan = PipelineAlerts.without(script.planJson());
-            if (plan.contains('"' + ServedIndex.OPTION + '"')) {
-                plan = INDEXES.matcher(plan).replaceAll("");
-            }
+            String plan = script.compiled().identity(PipelineAlerts.PREFIX, ServedIndex.OPTION);
             last = new Known(rest, PipelineVersions.idOf(addresses.meaning(plan + "\n" + rest)));
-            known.put(script.planJson(), last);
+            known.put(script.compiled(), last);
         }
         return last.id();
     }

@@ -159,7 +159,7 @@ class LateRowsTest {
         PlannedScript script = Planner.plan(
                 Script.of("late.sql", sql), PlannerOptions.defaults().withCacheDirectory(null));
         return GraphCompiler.compile(
-                PlanReader.read(script.planJson()),
+                PlanReader.read(script.compiled().json()),
                 new MemoryConnectors()
                         .source("events", new MemorySource(EVENTS, "split"))
                         .sink("counts", request -> new MemorySink(request.consumedType())),

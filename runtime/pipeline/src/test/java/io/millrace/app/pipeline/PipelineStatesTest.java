@@ -44,7 +44,7 @@ class PipelineStatesTest {
         states.comparePlansWith((stored, fresh) -> true);
 
         assertThat(states.hasOther("votes", now)).isFalse();
-        assertThat(states.withStoredPlan("votes", now).planJson()).isEqualTo("plan of then at localhost:9093");
+        assertThat(states.withStoredPlan("votes", now).compiled().json()).isEqualTo("plan of then at localhost:9093");
     }
 
     @Test

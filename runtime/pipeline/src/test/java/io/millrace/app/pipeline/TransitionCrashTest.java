@@ -315,7 +315,7 @@ class TransitionCrashTest {
         MemoryConnectors connectors = new MemoryConnectors().source("orders", orders);
         script.sinks().forEach(sink -> connectors.sink(sink.name(), request -> new MemorySink(request.consumedType())));
         return GraphCompiler.prepare(
-                PlanReader.read(script.planJson()),
+                PlanReader.read(script.compiled().json()),
                 connectors,
                 Configuration.fromMap(script.configuration()),
                 FunctionClasses.of(TransitionCrashTest.class.getClassLoader()));

@@ -93,7 +93,8 @@ public final class PortableQuery {
     }
 
     private static boolean mayRound(PlannedScript planned) {
-        List<MatchResult> types = DECIMAL.matcher(planned.planJson()).results().toList();
+        List<MatchResult> types =
+                DECIMAL.matcher(planned.compiled().json()).results().toList();
         int largest = types.stream()
                 .mapToInt(type -> Integer.parseInt(type.group(2)))
                 .max()

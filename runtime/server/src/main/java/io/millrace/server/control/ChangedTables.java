@@ -58,7 +58,7 @@ final class ChangedTables implements AutoCloseable {
             }
             Watch watch = watches.compute(
                     name,
-                    (same, old) -> old != null && old.script.planJson().equals(script.planJson())
+                    (same, old) -> old != null && old.script.compiled().equals(script.compiled())
                             ? old
                             : new Watch(script, traits));
             if (!watch.tables.isEmpty() && hasResults(supervisor) && mayHaveChanged(watch, traits)) {

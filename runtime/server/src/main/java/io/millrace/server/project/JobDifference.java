@@ -1,7 +1,6 @@
 package io.millrace.server.project;
 
 import io.millrace.app.pipeline.Addresses;
-import io.millrace.base.Json;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.postgres.EnumLabels;
 import io.millrace.planner.catalog.Pipeline;
@@ -9,8 +8,6 @@ import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineStatus;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,13 +97,9 @@ public record JobDifference(String reason, boolean makesRowsWrong) {
     }
 
     private static Set<String> enumsOf(PlannedScript script) {
-        try {
-            return Json.mapper().readTree(script.planJson()).findValuesAsText("value").stream()
-                    .filter(EnumLabels::isCodeOrArray)
-                    .collect(Collectors.toSet());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return script.compiled().literals().stream()
+                .filter(EnumLabels::isCodeOrArray)
+                .collect(Collectors.toSet());
     }
 
     private static Stream<String> retypedColumns(PlannedTable before, PlannedTable now) {

@@ -8,12 +8,13 @@ import io.millrace.base.privileges.Permission;
 import io.millrace.base.privileges.Privilege;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.optimizer.build.Relation;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.RelationInputs;
+import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions.Definition;
@@ -294,9 +295,7 @@ public final class DefinedRelations implements ProjectRelations {
         return (rights.permission(name, Privilege.SELECT).isExplicit()
                         || (Set.of(broker).containsAll(runtime.brokers(query))
                                 && !query.sql().contains("/*+")
-                                && CompiledPlanJson.parse(query.planJson())
-                                        .resolvedModels()
-                                        .isEmpty()))
+                                && query.compiled().optionsOfModels().isEmpty()))
                 && query.tables().stream()
                         .filter(table -> !table.isSink() && !table.options().isEmpty())
                         .allMatch(table -> table.isServed()

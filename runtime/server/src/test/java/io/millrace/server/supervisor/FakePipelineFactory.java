@@ -100,12 +100,12 @@ final class FakePipelineFactory implements PipelineFactory {
     @Override
     public void tookOver(String name, PlannedScript script) {
         took.add(script);
-        log.add("took over " + name + ": " + script.planJson());
+        log.add("took over " + name + ": " + script.compiled().json());
     }
 
     @Override
     public void show(String name, PlannedScript script) {
-        log.add("show " + name + ": " + script.planJson());
+        log.add("show " + name + ": " + script.compiled().json());
     }
 
     @Override
@@ -128,7 +128,8 @@ final class FakePipelineFactory implements PipelineFactory {
         } catch (InterruptedException e) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "interrupted", null, e);
         }
-        log.add((isNext ? "start next " : "start ") + name + ": " + script.planJson());
+        log.add((isNext ? "start next " : "start ") + name + ": "
+                + script.compiled().json());
         if (!isNext) {
             took.add(script);
         }

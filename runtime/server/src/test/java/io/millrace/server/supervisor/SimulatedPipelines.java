@@ -139,8 +139,8 @@ final class SimulatedPipelines implements PipelineFactory {
     }
 
     private static RestartPolicy policy(PlannedScript script) {
-        boolean isTable = script.planJson().startsWith("table");
-        return new RestartPolicy(!script.planJson().startsWith("copy"), isTable, isTable);
+        boolean isTable = script.compiled().json().startsWith("table");
+        return new RestartPolicy(!script.compiled().json().startsWith("copy"), isTable, isTable);
     }
 
     @Override
@@ -163,24 +163,28 @@ final class SimulatedPipelines implements PipelineFactory {
     @Override
     public void choose(String name, PlannedScript newest, OnChange choice) {
         begin("choose " + choice);
-        choices.put(states.choose(name, newest).wanted().planJson(), choice);
+        choices.put(states.choose(name, newest).wanted().compiled().json(), choice);
     }
 
     @Override
     public Versions versions(String name, PlannedScript newest) {
         mustDecide = false;
-        begin("versions for " + newest.planJson());
+        begin("versions for " + newest.compiled().json());
         PipelineStates.Versions chosen = states.choose(name, newest);
-        undone = newest.planJson().equals(undone) ? undone : null;
+        undone = newest.compiled().json().equals(undone) ? undone : null;
         PlannedScript now = chosen.now();
         PlannedScript wanted = chosen.wanted();
-        assertThat(wanted.planJson()).as("version that the store wants").isEqualTo(wanted(newest.planJson()));
+        assertThat(wanted.compiled().json())
+                .as("version that the store wants")
+                .isEqualTo(wanted(newest.compiled().json()));
         mayCrash();
         if (now == null) {
             return new Versions(wanted, null, chosen.isUndone());
         }
-        assertThat(now.planJson()).as("version that the store says ran last").isEqualTo(current);
-        return switch (verdict(now.planJson(), wanted.planJson())) {
+        assertThat(now.compiled().json())
+                .as("version that the store says ran last")
+                .isEqualTo(current);
+        return switch (verdict(now.compiled().json(), wanted.compiled().json())) {
             case WAIT, WAIT_FOR_REBUILD ->
                 new Versions(
                         now,
@@ -208,7 +212,7 @@ final class SimulatedPipelines implements PipelineFactory {
 
     @Override
     public RunningPipeline start(String name, PlannedScript script, boolean isNext) {
-        String version = script.planJson();
+        String version = script.compiled().json();
         assertThat(isNext ? next : main)
                 .as("version in the place of %s", version)
                 .isNull();
@@ -251,19 +255,19 @@ final class SimulatedPipelines implements PipelineFactory {
     @Override
     public void tookOver(String name, PlannedScript script) {
         assertThat(main).as("old version at a take-over").isNull();
-        assertThat(next.version()).isEqualTo(script.planJson());
+        assertThat(next.version()).isEqualTo(script.compiled().json());
         assertThat(next.pollsLeft == 0 || next.hasEnded).as("has caught up").isTrue();
         main = next;
         next = null;
-        begin("took over " + script.planJson());
+        begin("took over " + script.compiled().json());
         states.tookOver(name, script);
-        nowRuns(script.planJson(), true);
+        nowRuns(script.compiled().json(), true);
         mayCrash();
     }
 
     @Override
     public void show(String name, PlannedScript script) {
-        assertThat(shown).isEqualTo(script.planJson());
+        assertThat(shown).isEqualTo(script.compiled().json());
         begin("show");
     }
 
@@ -271,7 +275,7 @@ final class SimulatedPipelines implements PipelineFactory {
     public void rollBack(String name, PlannedScript newest) {
         begin("roll back");
         states.rollBack(name, newest);
-        String ofFile = newest.planJson();
+        String ofFile = newest.compiled().json();
         backTo = ofFile.equals(current) ? before : current;
         undone = ofFile.equals(undone) || backTo == null ? null : ofFile;
         mayCrash();
@@ -343,7 +347,7 @@ final class SimulatedPipelines implements PipelineFactory {
         }
 
         String version() {
-            return script.planJson();
+            return script.compiled().json();
         }
 
         private void showIfReady() {

@@ -119,7 +119,8 @@ class SupervisorSimulationTest {
                 assertThat(state.fileProblem())
                         .as("an edit that cannot be planned has stopped %s", old)
                         .isNull();
-                assertThat(state.waiting() == null || !state.main().planJson().equals(old.version()))
+                assertThat(state.waiting() == null
+                                || !state.main().compiled().json().equals(old.version()))
                         .as("an edit that waits has stopped %s", old)
                         .isTrue();
                 assertThat(pipelines.wanted(text))
@@ -228,7 +229,7 @@ class SupervisorSimulationTest {
                 assertThat(driver.view().state().isPipeline()).isFalse();
             } else if (status.state() != State.STOPPED) {
                 assertThat(status.next()).isNull();
-                assertThat(driver.view().state().main().planJson())
+                assertThat(driver.view().state().main().compiled().json())
                         .as("version that runs or has finished")
                         .isEqualTo(pipelines.wanted(file));
             }

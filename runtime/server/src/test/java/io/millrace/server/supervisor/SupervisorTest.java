@@ -360,7 +360,8 @@ class SupervisorTest {
         supervisor
                 .change(
                         () -> {},
-                        () -> factory.log.add("change " + supervisor.script().planJson()),
+                        () -> factory.log.add(
+                                "change " + supervisor.script().compiled().json()),
                         "shop was changed.")
                 .get();
         assertThat(factory.log)

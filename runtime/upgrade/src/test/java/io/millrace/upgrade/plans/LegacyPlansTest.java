@@ -55,7 +55,8 @@ class LegacyPlansTest {
         return PlanReader.read(Planner.plan(
                         Script.of("inn.sql", TABLES + statements),
                         PlannerOptions.defaults().withCacheDirectory(null))
-                .planJson());
+                .compiled()
+                .json());
     }
 
     private static SoundPlan sound(Plan plan) {

@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A string type with a collation, which kernels get by its {@link #code}. Thread-safe. */
 public final class CollatedType {
-    private static final String PREFIX = "collate:";
+    /** A plan that does not mention it runs without ICU. */
+    public static final String PREFIX = "collate:";
+
     private static final char BEFORE_TIE_BREAK = 1;
 
     /** Clients cannot make up collations in a query, but they can create and drop them. */
@@ -36,11 +38,6 @@ public final class CollatedType {
 
     public static boolean isCode(String type) {
         return type.startsWith(PREFIX);
-    }
-
-    /** False only if a stored plan has no code, and so runs without ICU. */
-    public static boolean mayBeIn(String planJson) {
-        return planJson.contains(PREFIX);
     }
 
     public static CollatedType of(String code) {
