@@ -73,6 +73,11 @@ public record JobPipeline(
         }
     }
 
+    /** The name within a job of a pipeline's candidate. */
+    public static String candidateName(String pipeline) {
+        return pipeline + "@next";
+    }
+
     public String name() {
         return lineage.pipeline();
     }

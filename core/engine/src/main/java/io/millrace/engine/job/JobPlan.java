@@ -254,8 +254,21 @@ public final class JobPlan {
     }
 
     /** Whether readers see a pipeline's results, and a later change can take those back. */
-    boolean revisesResults(int pipeline) {
+    private boolean revisesResults(int pipeline) {
         return !pipeline(pipeline).isCandidate() && graph(pipeline).revisesResults();
+    }
+
+    /**
+     * Whether a row that fails in a pipeline holds the job's output back. It does not while the pipeline, or one that it reads, has a candidate: that may be
+     * the correction, and catches up only while the job delivers.
+     */
+    boolean waitsForFailingRows(int pipeline) {
+        Set<String> names = pipelines.stream().map(JobPipeline::name).collect(Collectors.toSet());
+        Set<String> edited = names.stream()
+                .filter(name -> names.contains(JobPipeline.candidateName(name)))
+                .collect(Collectors.toSet());
+        return revisesResults(pipeline)
+                && !withReaders(edited).contains(pipeline(pipeline).name());
     }
 
     /** Whether one such pipeline begins without state, and a commit of any size fits all sinks. Served tables and topics stage their rows in files. */

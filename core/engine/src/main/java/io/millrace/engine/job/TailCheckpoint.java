@@ -69,8 +69,7 @@ record TailCheckpoint(
     @Nullable
     String failingPipeline(JobPlan plan) {
         return pipelines.entrySet().stream()
-                .filter(each -> plan.revisesResults(each.getKey())
-                        && !each.getValue().leftOutRows().isEmpty())
+                .filter(each -> !each.getValue().leftOutRows().isEmpty() && plan.waitsForFailingRows(each.getKey()))
                 .map(each -> plan.pipeline(each.getKey()).name())
                 .findFirst()
                 .orElse(null);

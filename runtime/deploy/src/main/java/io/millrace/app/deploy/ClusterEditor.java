@@ -9,6 +9,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
 import io.millrace.engine.job.CarriedInput;
+import io.millrace.engine.job.JobPipeline;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
@@ -100,7 +101,7 @@ final class ClusterEditor {
             JobStart.Origin old = origins.get(candidate.name());
             CarriedInput.Changes fork = forks.apply(candidate.name());
             origins.put(
-                    JobSpec.candidateName(candidate.name()),
+                    JobPipeline.candidateName(candidate.name()),
                     fork == null
                             ? JobStart.Origin.initial(shards, old == null ? List.of() : old.skips())
                             : requireNonNull(old).fork(fork));
@@ -161,7 +162,9 @@ final class ClusterEditor {
                             "Start it, and deploy again.",
                             null);
                 }
-                progress.waitFor("the new versions to catch up");
+                progress.waitFor(Optional.ofNullable(log.followStatus())
+                        .map(JobStatus::waitingFor)
+                        .orElse("the new versions to catch up"));
             }
         }
     }
@@ -172,7 +175,7 @@ final class ClusterEditor {
         List<String> inJob = job.now().pipelines();
         Set<String> replaced = new HashSet<>(promoted);
         replaced.retainAll(inJob);
-        UnaryOperator<String> earlierName = name -> promoted.contains(name) ? JobSpec.candidateName(name) : name;
+        UnaryOperator<String> earlierName = name -> promoted.contains(name) ? JobPipeline.candidateName(name) : name;
         Map<String, JobStart.Origin> left = handover.fetchState(
                 job, record.pipelines().stream().map(earlierName).collect(Collectors.toSet()), replaced);
         Map<String, JobStart.Origin> origins = new HashMap<>();

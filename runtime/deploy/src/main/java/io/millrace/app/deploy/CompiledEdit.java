@@ -75,7 +75,7 @@ final class CompiledEdit implements PlannedEdit {
                         name, script, planner.tables(script).withoutGates(present.writtenTopics()), 1));
             }
             if (step.migration() != null && isCandidate) {
-                forked.put(JobSpec.candidateName(name), requireNonNull(before.get(name)));
+                forked.put(JobPipeline.candidateName(name), requireNonNull(before.get(name)));
             } else if (step.migration() != null) {
                 continued.put(name, requireNonNull(before.get(name)));
             }
@@ -128,12 +128,13 @@ final class CompiledEdit implements PlannedEdit {
     }
 
     private boolean isPromoted(int pipeline) {
-        return from.allNames().contains(JobSpec.candidateName(name(pipeline)));
+        return from.allNames().contains(JobPipeline.candidateName(name(pipeline)));
     }
 
     /** Its index in the job with the candidates. */
     private int earlier(int pipeline) {
-        return from.allNames().indexOf(isPromoted(pipeline) ? JobSpec.candidateName(name(pipeline)) : name(pipeline));
+        return from.allNames()
+                .indexOf(isPromoted(pipeline) ? JobPipeline.candidateName(name(pipeline)) : name(pipeline));
     }
 
     /** Those of its sources whose state comes from a linked one. */
@@ -163,7 +164,7 @@ final class CompiledEdit implements PlannedEdit {
         if (migration == null) {
             return null;
         }
-        int index = from.allNames().indexOf(JobSpec.candidateName(pipeline));
+        int index = from.allNames().indexOf(JobPipeline.candidateName(pipeline));
         Map<Integer, Frontier> ends = new TreeMap<>();
         migration.formerlyLinked().forEach(source -> ends.put(source, fromPlan.endOf(index, source)));
         return CarriedInput.Changes.of(migration, ends);

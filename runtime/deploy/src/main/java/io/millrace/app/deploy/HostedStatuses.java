@@ -5,6 +5,7 @@ import io.millrace.app.pipeline.InputAge;
 import io.millrace.app.pipeline.JobPipelineView;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.engine.epoch.SplitName;
+import io.millrace.engine.job.JobPipeline;
 import io.millrace.engine.job.JobPlan;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.engine.job.PipelineProgress;
@@ -128,7 +129,7 @@ final class HostedStatuses {
                             .sum();
             String note = job.note()
                     + (waitingFor == null ? "" : " Waiting for " + waitingFor + ".")
-                    + (spec.allNames().contains(JobSpec.candidateName(name))
+                    + (spec.allNames().contains(JobPipeline.candidateName(name))
                             ? " A new version is catching up there."
                             : "");
             statuses.add(views.get(index)

@@ -76,11 +76,6 @@ public record JobSpec(
         formers = formers == null ? Map.of() : formers;
     }
 
-    /** The name within a job of a pipeline's candidate. */
-    public static String candidateName(String pipeline) {
-        return pipeline + "@next";
-    }
-
     public static JobSpec parse(String json) throws IOException {
         return Json.lenientReader().readValue(json, JobSpec.class);
     }
@@ -124,7 +119,7 @@ public record JobSpec(
         List<JobPipeline> all = new ArrayList<>();
         for (Pipeline each : all()) {
             boolean isCandidate = all.size() >= pipelines.size();
-            String nameInJob = isCandidate ? candidateName(each.name()) : each.name();
+            String nameInJob = isCandidate ? JobPipeline.candidateName(each.name()) : each.name();
             JobStart.Origin origin = start.of(nameInJob);
             Migration migration = origin.migration();
             all.add(new JobPipeline(
@@ -172,7 +167,9 @@ public record JobSpec(
 
     /** Their names within the job. */
     public List<String> allNames() {
-        return Stream.concat(pipelineNames().stream(), candidates.stream().map(each -> candidateName(each.name())))
+        return Stream.concat(
+                        pipelineNames().stream(),
+                        candidates.stream().map(each -> JobPipeline.candidateName(each.name())))
                 .toList();
     }
 

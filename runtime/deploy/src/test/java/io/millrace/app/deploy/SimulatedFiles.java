@@ -213,7 +213,7 @@ final class SimulatedFiles implements JobPlanner {
         @Override
         public CarriedInput.Changes switchOf(String pipeline, @Nullable Integer predecessor) {
             return new CarriedInput.Changes(
-                    catchingUp.allNames().contains(JobSpec.candidateName(pipeline)),
+                    catchingUp.allNames().contains(JobPipeline.candidateName(pipeline)),
                     predecessor,
                     Set.of(),
                     Map.of(),
