@@ -4,7 +4,5 @@ security:
   secret: millrace-secure
 pipelines:
   revenue: |
-    CREATE TABLE sales (country text, amount numeric(10, 2)) WITH (
-      connector = 'kafka', topic = 'sales', properties.bootstrap.servers = '${BROKER}',
-      scan.startup.mode = 'earliest-offset', format = 'json');
+    CREATE TABLE sales (country text, amount numeric(10, 2)) WITH (connector = 'kafka');
     CREATE TABLE revenue AS SELECT country, SUM(amount) AS revenue FROM sales GROUP BY country;

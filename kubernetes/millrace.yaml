@@ -34,9 +34,7 @@ metadata:
 data:
   millrace.yaml: "{}"
   revenue.sql: |
-    CREATE TABLE sales (country text, amount numeric(10, 2)) WITH (
-      connector = 'kafka', topic = 'sales', properties.bootstrap.servers = '${BROKER}',
-      scan.startup.mode = 'earliest-offset', format = 'json');
+    CREATE TABLE sales (country text, amount numeric(10, 2)) WITH (connector = 'kafka');
     CREATE TABLE revenue AS SELECT country, SUM(amount) AS revenue FROM sales GROUP BY country;
 ---
 # Source: millrace/templates/pipelines.yaml

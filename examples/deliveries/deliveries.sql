@@ -7,10 +7,7 @@ CREATE TABLE positions (
   latitude  float8,
   longitude float8,
   seen_at   timestamp(0)
-) WITH (
-  connector = 'kafka', topic = 'positions', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
-  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
-);
+) WITH (connector = 'kafka', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'});
 
 -- The stops of each trip of the day.
 CREATE TABLE timetable (

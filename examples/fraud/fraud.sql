@@ -14,10 +14,7 @@ CREATE TABLE card_events (
   happened_at timestamp(3),
   sent_at     timestamptz(3) METADATA FROM 'timestamp',
   WATERMARK FOR happened_at AS happened_at
-) WITH (
-  connector = 'kafka', topic = 'card-events', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
-  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
-);
+) WITH (connector = 'kafka', topic = 'card-events', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'});
 
 CREATE VIEW payments AS SELECT * FROM card_events WHERE kind = 'payment';
 CREATE VIEW verdicts AS SELECT * FROM card_events WHERE kind = 'verdict';

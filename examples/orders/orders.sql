@@ -10,24 +10,16 @@ CREATE TABLE orders (
   cents    bigint,
   card_expired boolean,
   arrived AS proctime()
-) WITH (
-  connector = 'kafka', topic = 'orders', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
-  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
-);
+) WITH (connector = 'kafka', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'});
 
 CREATE TABLE payments (
   order_id bigint NOT NULL,
   outcome  text,
   reason   text,
   arrived AS proctime()
-) WITH (
-  connector = 'kafka', topic = 'payments', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
-  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
-);
+) WITH (connector = 'kafka', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'});
 
-CREATE TABLE notifications (order_id bigint, recipient text, text text) WITH (
-  connector = 'kafka', topic = 'notifications', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}'
-);
+CREATE TABLE notifications (order_id bigint, recipient text, text text) WITH (connector = 'kafka');
 
 -- Services deliver at least once. The first event of an order counts, so nobody is told twice.
 CREATE VIEW placed AS

@@ -5,10 +5,7 @@ CREATE TABLE clicks (
   page       text NOT NULL,
   clicked_at timestamp(3),
   arrived AS proctime()
-) WITH (
-  connector = 'kafka', topic = 'clicks', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
-  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
-);
+) WITH (connector = 'kafka', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'});
 
 CREATE VIEW steps AS
 SELECT visitor, page, clicked_at, arrived, lag(page) OVER visit AS page_before, lag(clicked_at) OVER visit AS clicked_before

@@ -1,6 +1,6 @@
 -- Every order line of an online gift shop, while it is written: one stream in, four results out.
 --
--- Variables: BROKER (bootstrap servers), DATA (this folder), BOUNDS (options that make the stream end).
+-- Variables: DATA (this folder), BOUNDS (options that make the stream end).
 
 -- A window's row is final when it comes, so no sink has to keep rows to restore an order.
 SET 'table.exec.sink.upsert-materialize' = 'NONE';
@@ -16,14 +16,7 @@ CREATE TABLE order_lines (
   ordered_at   timestamp(3),
   -- Lines come in order; a delay of five minutes also admits those that were held up.
   WATERMARK FOR ordered_at AS ordered_at - interval '5 minutes'
-) WITH (
-  connector = 'kafka',
-  topic = 'order-lines',
-  properties.bootstrap.servers = '${BROKER:-localhost:9092}',
-  scan.startup.mode = 'earliest-offset',
-  ${BOUNDS:-'scan.bounded.mode' = 'unbounded'},
-  format = 'json'
-);
+) WITH (connector = 'kafka', topic = 'order-lines', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'});
 
 -- A small reference table: 38 countries with their region.
 CREATE TABLE countries (
@@ -101,12 +94,7 @@ CREATE TABLE clean_orders (
   line_value   numeric(20, 3),
   country      text,
   ordered_at   timestamp(3)
-) WITH (
-  connector = 'kafka',
-  topic = 'clean-orders',
-  properties.bootstrap.servers = '${BROKER:-localhost:9092}',
-  format = 'json'
-);
+) WITH (connector = 'kafka', topic = 'clean-orders');
 
 INSERT INTO clean_orders
 SELECT invoice, split_part(customer, '.', 1)::int, stock_code, trim(description), quantity,

@@ -6,14 +6,7 @@ CREATE TABLE sales (
   country text,
   amount numeric(10, 2),
   voucher text
-) WITH (
-  connector = 'kafka',
-  topic = 'sales',
-  properties.bootstrap.servers = '${BROKER}',
-  scan.startup.mode = 'earliest-offset',
-  format = 'avro-confluent',
-  avro-confluent.url = '${REGISTRY}'
-);
+) WITH (connector = 'kafka', format = 'avro-confluent', avro-confluent.url = '${REGISTRY}');
 
 CREATE MATERIALIZED VIEW revenue AS
 SELECT country, sum(amount) AS revenue, count(voucher) AS vouchers FROM sales GROUP BY country;

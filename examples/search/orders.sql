@@ -23,13 +23,7 @@ CREATE TABLE clicks (
   customer text,
   product text,
   clicked_at timestamp(3)
-) WITH (
-  connector = 'kafka',
-  topic = 'clicks',
-  properties.bootstrap.servers = '${BROKER}',
-  scan.startup.mode = 'earliest-offset',
-  format = 'json'
-);
+) WITH (connector = 'kafka');
 
 CREATE TABLE found_orders (
   id bigint,

@@ -5,10 +5,7 @@ CREATE TABLE auth_log (
   logged_at timestamp(3),
   line      text,
   WATERMARK FOR logged_at AS logged_at - interval '1 second'
-) WITH (
-  connector = 'kafka', topic = 'auth-log', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
-  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
-);
+) WITH (connector = 'kafka', topic = 'auth-log', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'});
 
 -- Whoever logs in chooses the account's name, so the rest is taken from the two ends of the line. One line can stand for
 -- several attempts: "message repeated 5 times: [ Failed password …]".

@@ -6,10 +6,7 @@ CREATE TABLE readings (
   measured_at timestamp(0),
   reading     float8,
   arrived AS proctime()
-) WITH (
-  connector = 'kafka', topic = 'readings', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
-  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
-);
+) WITH (connector = 'kafka', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'});
 
 CREATE VIEW with_previous AS
 SELECT *, lag(reading) OVER (PARTITION BY sensor ORDER BY arrived) AS previous FROM readings;

@@ -7,10 +7,7 @@ CREATE TABLE mentions (
   tweets     bigint,
   counted_at timestamp(3),
   WATERMARK FOR counted_at AS counted_at - interval '1 minute'
-) WITH (
-  connector = 'kafka', topic = 'mentions', format = 'json', properties.bootstrap.servers = '${BROKER:-localhost:9092}',
-  scan.startup.mode = 'earliest-offset', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'}
-);
+) WITH (connector = 'kafka', ${BOUNDS:-'scan.bounded.mode' = 'unbounded'});
 
 CREATE VIEW hourly AS
 SELECT topic, window_start, window_time, sum(tweets)::bigint AS tweets

@@ -6,13 +6,7 @@ CREATE TABLE checkouts (
   details   jsonb,
   timestamp timestamp,
   WATERMARK FOR timestamp AS timestamp - interval '5 seconds'
-) WITH (
-  connector = 'kafka',
-  topic = 'checkouts',
-  properties.bootstrap.servers = '${BROKER}',
-  scan.startup.mode = 'earliest-offset',
-  format = 'json'
-);
+) WITH (connector = 'kafka');
 
 -- Inlined wherever it is called, so every view rounds in the same way.
 CREATE FUNCTION euros(cents numeric) RETURNS numeric

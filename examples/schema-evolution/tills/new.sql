@@ -1,12 +1,7 @@
 -- A newer one, with other columns in another order.
 
-CREATE TABLE sales (country text, voucher text, amount numeric(10, 2), id bigint) WITH (
-  connector = 'kafka',
-  topic = 'sales',
-  properties.bootstrap.servers = '${BROKER}',
-  format = 'avro-confluent',
-  avro-confluent.url = '${REGISTRY}'
-);
+CREATE TABLE sales (country text, voucher text, amount numeric(10, 2), id bigint)
+WITH (connector = 'kafka', format = 'avro-confluent', avro-confluent.url = '${REGISTRY}');
 
 INSERT INTO sales VALUES
   ('Norway', 'SUMMER', 5.00, 3),

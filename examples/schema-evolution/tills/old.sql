@@ -1,12 +1,7 @@
 -- A till that knows no vouchers.
 
-CREATE TABLE sales (id bigint, country text, amount numeric(10, 2)) WITH (
-  connector = 'kafka',
-  topic = 'sales',
-  properties.bootstrap.servers = '${BROKER}',
-  format = 'avro-confluent',
-  avro-confluent.url = '${REGISTRY}'
-);
+CREATE TABLE sales (id bigint, country text, amount numeric(10, 2))
+WITH (connector = 'kafka', format = 'avro-confluent', avro-confluent.url = '${REGISTRY}');
 
 INSERT INTO sales VALUES
   (1, 'Norway', 8.00),

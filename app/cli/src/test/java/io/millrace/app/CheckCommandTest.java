@@ -152,8 +152,7 @@ class CheckCommandTest {
                 .with("b.sql", "CREATE MATERIALIZED VIEW b AS SELECT * FROM a;")
                 .with("c.sql", """
                         CREATE TABLE copy AS SELECT * FROM no_group;
-                        CREATE TABLE no_group (x INT) WITH ('connector' = 'kafka', 'topic' = 't', 'format' = 'json',
-                          'properties.bootstrap.servers' = '${BROKER}');
+                        CREATE TABLE no_group (x INT) WITH ('connector' = 'kafka', 'scan.startup.mode' = 'group-offsets');
                         """)
                 .run("check");
         assertThat(run.out()).contains("cycle").containsPattern("c.sql:2:14: error: .*properties.group.id");

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class InferredColumnsTest {
     private static final String SOURCE = """
-            CREATE TABLE sales %s WITH ('connector' = 'kafka', 'topic' = 'sales',
-              'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset', 'format' = 'json');
+            CREATE TABLE sales %s WITH ('connector' = 'kafka');
             """;
 
     /** The stored format. */
@@ -57,7 +56,11 @@ class InferredColumnsTest {
             assertThat(up.get("/api/tables/daily?wait=true").path("rows").toString())
                     .isEqualTo("[{\"city\":\"Oslo\",\"items\":2}]");
             assertThat(CommandRun.of("schema", "--folder=" + folder, "sales").out())
-                    .contains("CREATE TABLE `sales`", "`items` BIGINT", "`added` BOOLEAN", "'format' = 'json'");
+                    .contains(
+                            "CREATE TABLE `sales`",
+                            "`items` BIGINT",
+                            "`added` BOOLEAN",
+                            "WITH (\n  'connector' = 'kafka'\n);");
         }
         assertThat(folder.resolve(".millrace/columns/sales.sql")).hasContent(KEPT.stripTrailing() + "\n");
     }

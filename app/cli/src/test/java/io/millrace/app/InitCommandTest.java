@@ -30,7 +30,7 @@ class InitCommandTest {
     void theNewProjectUsesPostgresDialectEverywhere() throws IOException {
         TestProjectFolder project = new TestProjectFolder(folder);
         assertThat(CommandRun.of("init", folder.toString()).exitCode()).isZero();
-        project.with("sources.sql", project.read("sources.sql").replace("topic = 'orders'", "topic = '${TOPIC}'"));
+        project.with("sources.sql", project.read("sources.sql").replace("'kafka'", "'kafka', topic = '${TOPIC}'"));
 
         assertThat(project.run("test").out()).endsWith("2 passed, 0 failed\n");
         assertThat(CommandRun.of("sql", "--project", folder.toString(), "SELECT 2.678::int * 1000 + 4")

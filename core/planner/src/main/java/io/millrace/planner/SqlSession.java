@@ -196,9 +196,9 @@ public final class SqlSession {
         definitions.add(scripts);
     }
 
-    /** The schemas and servers of a project. */
-    public void know(ProjectNames project) {
-        schemas.know(project);
+    /** The schemas and servers of a project, and the variables that name its broker. */
+    public void know(ProjectNames project, Map<String, String> variables) {
+        schemas.know(project, variables);
     }
 
     /** The same for all definitions of a project, in place of those known so far. */

@@ -1,15 +1,15 @@
 package io.millrace.app.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.millrace.app.control.FolderOption;
 import io.millrace.app.settings.Settings;
 import io.millrace.app.sql.Grid;
 import io.millrace.base.Json;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code millrace config}: with what {@code millrace up} would start. */
 @Command(
@@ -24,15 +24,15 @@ import picocli.CommandLine.Parameters;
 final class ConfigCommand implements Callable<Integer> {
     private static final List<String> HEAD = List.of("SETTING", "VALUE", "FROM");
 
-    @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "The folder. Default: the current one.")
-    private Path folder = Path.of("");
+    @Mixin
+    private FolderOption folder = new FolderOption.OrArgument();
 
     @Option(names = "--json", description = "Write one JSON array.")
     private boolean isJson;
 
     @Override
     public Integer call() throws JsonProcessingException {
-        List<Settings.Shown> all = ServiceSettings.of(folder).shown();
+        List<Settings.Shown> all = ServiceSettings.of(folder.orCurrent()).shown();
         if (isJson) {
             System.out.println(Json.prettyWriter().writeValueAsString(all));
             return 0;

@@ -132,13 +132,21 @@ final class DeployCommand implements Callable<Integer> {
                     "Leave it out to keep that of the job or the cluster.",
                     null);
         }
-        Path first = script.files().get(0).toAbsolutePath().normalize();
+        Path first = script.filesOrFolder().get(0).toAbsolutePath().normalize();
         boolean isProject = Files.isDirectory(first);
-        if (isProject && script.files().size() > 1) {
+        if (isProject && script.filesOrFolder().size() > 1) {
             throw new MillraceException(
                     ErrorCode.USAGE, "A project is deployed by itself", "Name its SQL files instead.", null);
         }
-        Path folder = isProject ? first : StandaloneScript.projectOf(first);
+        Path folder = isProject
+                ? first
+                : script.givenFolder()
+                        .map(given -> given.toAbsolutePath().normalize())
+                        .orElseGet(() -> StandaloneScript.projectOf(first));
+        if (!first.startsWith(folder)) {
+            throw new MillraceException(
+                    ErrorCode.USAGE, first + " is not in the project " + folder, "Leave out -C.", null);
+        }
         String name = isProject ? Objects.toString(folder.getFileName(), "project") : nameIn(folder, first);
         String brokers = login.brokers(broker).orElseGet(() -> defaultBroker(folder, isProject ? null : name));
         Addresses addresses = new Addresses(brokers, registry == null ? FolderClaim.registry(folder) : registry);
@@ -223,7 +231,7 @@ final class DeployCommand implements Callable<Integer> {
         }
         List<String> runFolders = new ArrayList<>(up.matchedOptionValue("--run-folders", List.<String>of()));
         Set<String> files = new TreeSet<>();
-        for (Path each : isProject ? List.<Path>of() : script.files()) {
+        for (Path each : isProject ? List.<Path>of() : script.filesOrFolder()) {
             Path file = each.toAbsolutePath().normalize();
             files.add(nameIn(folder, file));
             if (file.startsWith(folder) && !folder.equals(file.getParent())) {

@@ -15,7 +15,6 @@ import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.server.project.FolderClaim;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,9 +41,9 @@ final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String broker = FolderClaim.broker(Path.of(""));
-        Map<String, String> places =
-                Map.of(LogOptions.VARIABLE, broker, LogOptions.REGISTRY_VARIABLE, FolderClaim.registry(Path.of("")));
+        String broker = FolderClaim.broker(script.folder());
+        Map<String, String> places = Map.of(
+                LogOptions.VARIABLE, broker, LogOptions.REGISTRY_VARIABLE, FolderClaim.registry(script.folder()));
         try (PipelineRuntime runtime = PipelineRuntime.create(broker, new Terminal())) {
             Script read = script.read(places);
             boolean hasQueries =
@@ -60,7 +59,8 @@ final class ExplainCommand implements Callable<Integer> {
 
     private SqlSession session(PipelineRuntime runtime, Map<String, String> places) {
         SqlSession session = runtime.session();
-        new ProjectScripts(Path.of(""), script.variables(places)).introduce(session, runtime);
+        Map<String, String> variables = script.variables(places);
+        new ProjectScripts(script.folder(), variables).introduce(session, runtime, variables);
         if (showsStages) {
             session.observeStages(PlanPrinter.changedStages(System.out::print));
         }

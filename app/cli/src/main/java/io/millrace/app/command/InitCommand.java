@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.app.control.FolderOption;
 import io.millrace.app.foreign.AccessFile;
 import io.millrace.app.foreign.ForeignServer;
 import io.millrace.app.foreign.NewServer;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,8 +20,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code millrace init}: a small project to start from. */
 @Command(
@@ -37,8 +37,8 @@ final class InitCommand implements Callable<Integer> {
     /** The other files are valid in both dialects. */
     private static final List<String> BY_DIALECT = List.of(SETTINGS, "sources.sql");
 
-    @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "Where to create it. Default: the current folder.")
-    private Path folder = Path.of(".");
+    @Mixin
+    private FolderOption folder = new FolderOption.OrArgument();
 
     @Option(
             names = "--dialect",
@@ -105,11 +105,11 @@ final class InitCommand implements Callable<Integer> {
                 found = new SchemaImport(server, database, withViews);
             }
             copyTemplates(List.of(SETTINGS));
-            SchemaImport.write(folder, DATABASE, address.declaration(server));
-            System.out.println(folder.resolve(DATABASE).normalize());
-            SchemaImport.write(folder, AccessFile.PATH, AccessFile.HEADER);
-            System.out.println(folder.resolve(AccessFile.PATH).normalize());
-            boolean isReady = found.write(ProjectOptions.of(folder), runtime);
+            SchemaImport.write(folder.orCurrent(), DATABASE, address.declaration(server));
+            System.out.println(folder.orCurrent().resolve(DATABASE).normalize());
+            SchemaImport.write(folder.orCurrent(), AccessFile.PATH, AccessFile.HEADER);
+            System.out.println(folder.orCurrent().resolve(AccessFile.PATH).normalize());
+            boolean isReady = found.write(ProjectOptions.of(folder.orCurrent()), runtime);
             System.err.println(
                     "\nNext, " + (withViews ? "" : "write a CREATE MATERIALIZED VIEW into a file of that folder, and ")
                             + "run 'millrace up' there"
@@ -122,12 +122,12 @@ final class InitCommand implements Callable<Integer> {
 
     private void requireNew(List<String> files) {
         List<String> existing = files.stream()
-                .filter(name -> Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS))
+                .filter(name -> Files.exists(folder.orCurrent().resolve(name), LinkOption.NOFOLLOW_LINKS))
                 .toList();
         if (!existing.isEmpty()) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "'" + folder + "' already has " + String.join(", ", existing) + "; nothing was written",
+                    "'" + folder.orCurrent() + "' already has " + String.join(", ", existing) + "; nothing was written",
                     "Name a new folder: millrace init my-project",
                     null);
         }
@@ -136,19 +136,22 @@ final class InitCommand implements Callable<Integer> {
     private void copyTemplates(List<String> files) {
         try {
             for (String name : files) {
-                Files.createDirectories(folder.resolve(name).toAbsolutePath().resolveSibling(""));
+                Files.createDirectories(
+                        folder.orCurrent().resolve(name).toAbsolutePath().resolveSibling(""));
                 String resource = "init/" + (BY_DIALECT.contains(name) ? dialect + "/" : "") + name;
                 try (InputStream template = InitCommand.class.getResourceAsStream(resource)) {
-                    Files.copy(Objects.requireNonNull(template, name), folder.resolve(name));
+                    Files.copy(
+                            Objects.requireNonNull(template, name),
+                            folder.orCurrent().resolve(name));
                 }
-                System.out.println(folder.resolve(name).normalize());
+                System.out.println(folder.orCurrent().resolve(name).normalize());
             }
-            if (!Files.exists(folder.resolve(".gitignore"), LinkOption.NOFOLLOW_LINKS)) {
-                Files.writeString(folder.resolve(".gitignore"), ".millrace/\n");
+            if (!Files.exists(folder.orCurrent().resolve(".gitignore"), LinkOption.NOFOLLOW_LINKS)) {
+                Files.writeString(folder.orCurrent().resolve(".gitignore"), ".millrace/\n");
             }
         } catch (IOException e) {
             throw new MillraceException(
-                    ErrorCode.IO, "The project cannot be created in '" + folder + "': " + e, null, e);
+                    ErrorCode.IO, "The project cannot be created in '" + folder.orCurrent() + "': " + e, null, e);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.backbone.BrokerOptions;
+import io.millrace.plan.spec.KafkaDefaults;
 import io.millrace.registry.http.RegistryOptions;
 import io.millrace.server.project.FolderClaim;
 import io.millrace.server.project.StandardPorts;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Option;
 /** Which Kafka log a script works on. */
 final class LogOptions {
     /** The SQL variable with the broker's address. */
-    static final String VARIABLE = "BROKER";
+    static final String VARIABLE = KafkaDefaults.BROKER_VARIABLE;
 
     /** The SQL variable with the address of the schema registry. */
     static final String REGISTRY_VARIABLE = "REGISTRY";

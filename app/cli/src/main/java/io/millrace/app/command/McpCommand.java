@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.app.control.FolderOption;
 import io.millrace.app.mcp.ApiClient;
 import io.millrace.app.mcp.Login;
 import io.millrace.app.mcp.ToolServer;
@@ -15,8 +16,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code millrace mcp}: read-only tools for AI assistants. */
 @Command(
@@ -26,11 +27,8 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class McpCommand implements Callable<Integer> {
-    @Parameters(
-            paramLabel = "FOLDER",
-            arity = "0..1",
-            description = "The project. Default: the current folder, or none with --url.")
-    private @Nullable Path folder;
+    @Mixin
+    private FolderOption folder = new FolderOption.OrArgument();
 
     @Option(
             names = "--url",
@@ -58,14 +56,14 @@ final class McpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Path project = folder == null ? Path.of(".") : folder;
+        Path project = folder.orCurrent();
         if (!Files.isDirectory(project)) {
             throw new MillraceException(
                     ErrorCode.USAGE, "'" + project + "' is not a folder", "Name the folder of a project.", null);
         }
         ToolServer server = new ToolServer(
                 url == null ? ApiClient.ofFolder(project, login()) : ApiClient.ofUrl(url, login()),
-                url != null && folder == null ? null : new OfflinePlanning(project, variables));
+                url != null && folder.given().isEmpty() ? null : new OfflinePlanning(project, variables));
         PrintStream protocol = System.out;
         System.setOut(System.err); // whatever else prints must not corrupt the protocol
         try {

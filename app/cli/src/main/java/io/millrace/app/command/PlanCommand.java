@@ -50,7 +50,7 @@ final class PlanCommand implements Callable<Integer> {
     private static final int HAS_CHANGES = 4;
 
     @Mixin
-    private ServiceOptions service = new ServiceOptions();
+    private ServiceOptions service = ServiceOptions.withArgument();
 
     @Option(
             names = "--from",

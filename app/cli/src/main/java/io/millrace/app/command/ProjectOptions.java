@@ -1,6 +1,7 @@
 package io.millrace.app.command;
 
 import io.millrace.app.check.OfflineProject;
+import io.millrace.app.control.FolderOption;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.planner.postgres.value.ViewSettings;
@@ -9,8 +10,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 
 /** The project of a command that plans it offline, with the variables and subfolders that {@code millrace up} would use. */
@@ -19,8 +20,8 @@ final class ProjectOptions {
     static final String BROKER = "placeholder.invalid:9092";
     private static final String REGISTRY = "http://placeholder.invalid:8081";
 
-    @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "The project. Default: the current folder.")
-    private Path folder = Path.of(".");
+    @Mixin
+    private FolderOption folder = new FolderOption.OrArgument();
 
     @Option(
             names = {"-D", "--set"},
@@ -33,12 +34,12 @@ final class ProjectOptions {
 
     static ProjectOptions of(Path folder) {
         ProjectOptions options = new ProjectOptions();
-        options.folder = folder;
+        options.folder = FolderOption.OrArgument.of(folder);
         return options;
     }
 
     Path folder() {
-        return folder;
+        return folder.orCurrent();
     }
 
     static PipelineRuntime runtime() {
@@ -49,7 +50,7 @@ final class ProjectOptions {
     List<String> arguments() {
         List<String> arguments = new ArrayList<>();
         variables.forEach((name, value) -> arguments.add("--set=" + name + "=" + value));
-        arguments.addAll(List.of("--", folder.toString()));
+        arguments.addAll(List.of("--", folder().toString()));
         return arguments;
     }
 
@@ -58,14 +59,14 @@ final class ProjectOptions {
     }
 
     Opened open(Invocation invocation) {
-        Path found = invocation.workspace().resolve(folder);
+        Path found = invocation.workspace().resolve(folder());
         ParseResult up = ServiceSettings.parsed(found, invocation.environment(), invocation::note);
         Map<String, String> all = variables(
                 found, up, Map.of(LogOptions.VARIABLE, BROKER, LogOptions.REGISTRY_VARIABLE, REGISTRY), variables);
         all.put(ViewSettings.ZONE, ServiceSettings.zone(up).getId());
         List<String> runFolders = up.matchedOptionValue("--run-folders", List.of());
         return new Opened(
-                new OfflineProject(invocation.workspace(), folder, all, runFolders, invocation.runtime()), all);
+                new OfflineProject(invocation.workspace(), folder(), all, runFolders, invocation.runtime()), all);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.millrace.app.backup.BackupRepository;
 import io.millrace.app.backup.ProjectLayout;
 import io.millrace.app.backup.Restore;
 import io.millrace.app.backup.UnconfirmedRestore;
+import io.millrace.app.control.FolderOption;
 import io.millrace.app.pipeline.ResumedText;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,7 +38,10 @@ final class RestoreCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "FOLDER",
             description = "A new or empty folder for the project. Default: the current one.")
-    private Path folder = Path.of(".");
+    private @Nullable Path argument;
+
+    @Mixin
+    private FolderOption project = new FolderOption();
 
     @Option(names = "--backup", paramLabel = "ID", description = "Which backup. Default: the newest.")
     private @Nullable String id;
@@ -72,7 +77,7 @@ final class RestoreCommand implements Callable<Integer> {
                     "Leave the option out.",
                     null);
         }
-        report(restore, restore.into(folder, () -> layout(restore)));
+        report(restore, restore.into(folder(), () -> layout(restore)));
         return 0;
     }
 
@@ -97,7 +102,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private ProjectLayout layout(Restore restore) {
-        UpCommand up = ServiceSettings.upOfAnyRelease(folder);
+        UpCommand up = ServiceSettings.upOfAnyRelease(folder());
         return up.layout(!restore.hasLog() ? null : data != null ? data : up.configuredData());
     }
 
@@ -109,17 +114,21 @@ final class RestoreCommand implements Callable<Integer> {
                         ? "Events that arrived later are not in it. Served tables and the topics of its broker are consistent."
                         : "It has no log, because the broker is external. A pipeline that has delivered more since then waits for"
                                 + " a decision.");
-        List<String> effects = UnconfirmedRestore.effects(folder);
+        List<String> effects = UnconfirmedRestore.effects(folder());
         System.out.println(
                 effects.isEmpty() ? "Nothing repeats: no pipeline writes outside the log." : "Outside the backup:");
         effects.forEach(effect -> System.out.println("  " + effect));
-        Path secure = ServiceSettings.upOfAnyRelease(folder).layout(null).secure();
+        Path secure = ServiceSettings.upOfAnyRelease(folder()).layout(null).secure();
         if (!secure.equals(project.secure())) {
             System.out.println(
                     "The users of the backup are in " + project.secure() + ", because " + secure + " is in use.");
         }
         System.out.println((effects.isEmpty() ? "Start it" : "When the original has stopped, start it")
-                + " with: millrace up " + folder + (data == null ? "" : " --data " + data)
+                + " with: millrace up " + folder() + (data == null ? "" : " --data " + data)
                 + (effects.isEmpty() ? "" : " --confirm-restore"));
+    }
+
+    private Path folder() {
+        return project.givenOr(argument).orElse(Path.of("."));
     }
 }

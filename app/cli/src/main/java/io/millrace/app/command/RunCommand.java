@@ -50,6 +50,7 @@ final class RunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Terminal terminal = new Terminal();
+        log.lookIn(script.folder());
         Map<String, String> places = log.variables();
         state.upgradeSettings(script, terminal);
         Script read = script.read(places);
@@ -87,7 +88,7 @@ final class RunCommand implements Callable<Integer> {
                     null);
         }
         try (StatementSession session =
-                new StatementSession(log, workers, ResultFormat.TABLE, Path.of(""), variables, terminal)) {
+                new StatementSession(log, workers, ResultFormat.TABLE, script.folder(), variables, terminal)) {
             session.run(runner -> runner.runTogether(read));
         }
     }

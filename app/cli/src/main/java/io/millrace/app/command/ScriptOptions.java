@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.app.control.FolderOption;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.StandaloneScript;
@@ -15,13 +16,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The SQL files of a command, and the values of their variables. */
 final class ScriptOptions {
-    @Parameters(paramLabel = "FILE.sql", arity = "1..*", description = "SQL files; they run as if they were one.")
+    @Parameters(paramLabel = "FILE.sql", arity = "0..*", description = "SQL files; they run as if they were one.")
     private List<Path> files = new ArrayList<>();
 
     @Option(
@@ -32,17 +34,20 @@ final class ScriptOptions {
     private Map<String, String> variables = new LinkedHashMap<>();
 
     @Mixin
+    private FolderOption folder = new FolderOption();
+
+    @Mixin
     private DialectOption dialect = new DialectOption();
 
     Script read(Map<String, String> defaults) {
-        return read(files, variables(defaults));
+        return read(files(), variables(defaults));
     }
 
     /** The values of {@code ${NAME}}: those given, the defaults, and {@code ${DATA}}, the folder of the first file. */
     Map<String, String> variables(Map<String, String> defaults) {
         Map<String, String> all = new LinkedHashMap<>(folderOf(files));
         if (!files.isEmpty()) {
-            all.putAll(ServiceSettings.enter(StandaloneScript.projectOf(files.get(0))));
+            all.putAll(ServiceSettings.enter(project()));
         }
         all.putAll(defaults);
         all.putAll(givenVariables());
@@ -58,6 +63,20 @@ final class ScriptOptions {
         return folder == null ? Map.of() : Map.of("DATA", folder.toString());
     }
 
+    /** The project whose settings apply to the files. */
+    Path project() {
+        return folder.given().orElseGet(() -> StandaloneScript.projectOf(files().get(0)));
+    }
+
+    /** The project whose broker and tables the files can use. */
+    Path folder() {
+        return folder.orCurrent().normalize();
+    }
+
+    Optional<Path> givenFolder() {
+        return folder.given();
+    }
+
     /** Those that the command sets. */
     Map<String, String> givenVariables() {
         Map<String, String> given = new LinkedHashMap<>(dialect.asVariables());
@@ -65,8 +84,17 @@ final class ScriptOptions {
         return given;
     }
 
+    /** At least one. */
     List<Path> files() {
+        if (files.isEmpty()) {
+            throw new MillraceException(ErrorCode.USAGE, "No SQL file is given", "Name one or more files.", null);
+        }
         return files;
+    }
+
+    /** The same, or else the folder of {@code -C}. */
+    List<Path> filesOrFolder() {
+        return folder.given().filter(any -> files.isEmpty()).map(List::of).orElseGet(this::files);
     }
 
     static Script read(List<Path> files, Map<String, String> variables) {

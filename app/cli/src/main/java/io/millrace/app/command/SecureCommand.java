@@ -7,6 +7,7 @@ import io.millrace.access.AuditSpool;
 import io.millrace.access.MachineNames;
 import io.millrace.access.Role;
 import io.millrace.access.User;
+import io.millrace.app.control.FolderOption;
 import io.millrace.backbone.Outside;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -23,8 +24,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code millrace secure}: users and certificates, made and changed. */
 @Command(
@@ -45,8 +46,8 @@ final class SecureCommand implements Callable<Integer> {
         FIRST_USERS.put("operator", Role.OPERATE);
     }
 
-    @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "The project. Default: the current folder.")
-    private Path project = Path.of("");
+    @Mixin
+    private FolderOption project = new FolderOption.OrArgument();
 
     @Option(
             names = "--into",
@@ -86,15 +87,16 @@ final class SecureCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (!Files.isDirectory(project.toAbsolutePath())) {
-            throw new MillraceException(ErrorCode.USAGE, project + " is not a folder", null, null);
+        if (!Files.isDirectory(project.orCurrent().toAbsolutePath())) {
+            throw new MillraceException(ErrorCode.USAGE, project.orCurrent() + " is not a folder", null, null);
         }
         if (role != null && added.isEmpty()) {
             throw new MillraceException(
                     ErrorCode.USAGE, "--role sets the role of a new user, and needs --add", null, null);
         }
         Role wanted = Role.of(role == null ? Role.READ.word() : role);
-        AccessFolder folder = new AccessFolder(into == null ? AccessFolder.of(project) : into);
+        AccessFolder folder = new AccessFolder(
+                into == null ? AccessFolder.of(project.orCurrent().normalize()) : into);
         boolean isNew = !folder.hasUserFile();
         Set<String> all = MachineNames.all();
         all.addAll(names);
@@ -106,7 +108,7 @@ final class SecureCommand implements Callable<Integer> {
         tellAboutCertificate(folder, isOurs);
         if (isNew) {
             String secure = into == null ? "" : " --secure " + into;
-            String shown = project.toString().isEmpty() ? "" : " " + project;
+            String shown = project.given().map(given -> " " + given).orElse("");
             System.out.println("'millrace up" + shown + " --host 0.0.0.0" + secure + "' lets them connect.");
             System.out.println("Only operators can use a table until you grant it: GRANT SELECT ON name TO reader;");
         }
@@ -153,7 +155,7 @@ final class SecureCommand implements Callable<Integer> {
     }
 
     private void audit(String action, String target, @Nullable String detail) {
-        AuditSpool.of(project).add(AuditEntry.ofCommand(action, target, detail));
+        AuditSpool.of(project.orCurrent()).add(AuditEntry.ofCommand(action, target, detail));
     }
 
     private static void tellAboutCertificate(AccessFolder folder, boolean isOurs) {

@@ -1,6 +1,7 @@
 package io.millrace.app.command;
 
 import io.millrace.app.control.BrokerLoginOption;
+import io.millrace.app.control.FolderOption;
 import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.SqlService;
 import io.millrace.app.pipeline.Terminal;
@@ -34,7 +35,9 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 final class ServeCommand implements Callable<Integer> {
     private static final long LOOK_MILLIS = 200;
-    private static final Path HERE = Path.of("");
+
+    @Mixin
+    private FolderOption project = new FolderOption.OrArgument();
 
     @Option(
             names = "--broker",
@@ -66,15 +69,15 @@ final class ServeCommand implements Callable<Integer> {
     private SqlPortOptions sqlPort = new SqlPortOptions();
 
     private @Nullable Path tableFolder() {
-        Path folder = state != null ? state : HERE.resolve(".millrace");
+        Path folder = state != null ? state : project.orCurrent().resolve(".millrace");
         return state != null || Files.isDirectory(folder) ? folder.resolve("tables") : null;
     }
 
     @Override
     public Integer call() throws Exception {
         Terminal terminal = new Terminal();
-        HttpAddress address = page.address(HERE);
-        String brokers = login.brokers(bootstrapServers).orElseGet(() -> StandardPorts.broker(HERE));
+        HttpAddress address = page.address(project.orCurrent());
+        String brokers = login.brokers(bootstrapServers).orElseGet(() -> StandardPorts.broker(project.orCurrent()));
         AtomicReference<@Nullable Replica> loaded = new AtomicReference<>();
         try (Publisher publisher = new Publisher(brokers, null, () -> null, () -> RowPolicies.NONE);
                 Serving serving = Serving.prepare(
@@ -99,7 +102,7 @@ final class ServeCommand implements Callable<Integer> {
                     ShutdownGuard guard = ShutdownGuard.closing(List.of(sql, replica, serving, publisher))) {
                 terminal.say("Broker: " + brokers + "   Page and API: " + serving.url() + "   SQL: " + sql.url()
                         + "   Tables: " + serving.tables().names().size() + "   Ctrl-C stops.");
-                page.forOthers(HERE, serving.url())
+                page.forOthers(project.orCurrent(), serving.url())
                         .ifPresent(url -> terminal.say("Other machines can reach " + url + "."));
                 while (!guard.awaitStopped(LOOK_MILLIS)) {
                     guard.requireAlive();

@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.app.control.FolderOption;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.sql.Prompt;
 import io.millrace.app.sql.ResultFormat;
@@ -63,7 +64,7 @@ final class SqlCommand implements Callable<Integer> {
     private List<Path> files = new ArrayList<>();
 
     @Option(
-            names = {"--project", "--folder"},
+            names = {"-C", FolderOption.NAME, "--project"},
             paramLabel = "FOLDER",
             description = "The project folder whose tables are available. Default: the current one.")
     private Path project = Path.of("");

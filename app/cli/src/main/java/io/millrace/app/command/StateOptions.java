@@ -15,7 +15,6 @@ import io.millrace.dataflow.ChangedInputException;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.Resumed;
 import io.millrace.planner.catalog.ProjectCatalog;
-import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.server.project.FolderClaim;
@@ -59,7 +58,7 @@ final class StateOptions {
         if (format == ProjectFormat.CURRENT || script.givenVariables().containsKey(SqlDialect.KEY)) {
             return;
         }
-        Path project = StandaloneScript.projectOf(script.files().get(0));
+        Path project = script.project();
         UpCommand up = ServiceSettings.upOfAnyRelease(project);
         ProjectUpgrade upgrade = new ProjectUpgrade(project, format, folder, up.namedDialect(), up.namedJsonStrings());
         if (!FolderClaim.hasRun(project) || upgrade.dialect() == up.dialect()) {

@@ -5,6 +5,7 @@ import io.millrace.app.backup.ProjectLayout;
 import io.millrace.app.backup.Restore;
 import io.millrace.app.backup.StateStore;
 import io.millrace.app.backup.UnconfirmedRestore;
+import io.millrace.app.control.FolderOption;
 import io.millrace.app.deploy.DeployedPipelines;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.ConnectService;
@@ -56,7 +57,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code millrace up}: everything that a folder of SQL files needs, until stopped. */
 @Command(
@@ -84,8 +84,8 @@ final class UpCommand implements Callable<Integer> {
     /** Planning takes seconds; whoever waits for the address should not have to wait for a slow source as well. */
     private static final Duration START_LIMIT = Duration.ofSeconds(20);
 
-    @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "The folder. Default: the current one.")
-    private Path folder = Path.of(".");
+    @Mixin
+    private FolderOption folder = new FolderOption.OrArgument();
 
     @Option(
             names = {"-D", "--set"},
@@ -204,7 +204,7 @@ final class UpCommand implements Callable<Integer> {
     private @Nullable ProjectUpgrade upgrade;
 
     Path folder() {
-        return folder;
+        return folder.orCurrent();
     }
 
     SqlDialect dialect() {
@@ -236,44 +236,44 @@ final class UpCommand implements Callable<Integer> {
     private ProjectUpgrade upgrade() {
         if (upgrade == null) {
             ProjectLayout data = layout(existingData());
-            upgrade = new ProjectUpgrade(folder, data.storedFormat(), data.statesIfHere(), dialect, jsonStrings);
+            upgrade = new ProjectUpgrade(folder(), data.storedFormat(), data.statesIfHere(), dialect, jsonStrings);
         }
         return upgrade;
     }
 
     /** A start also uses the state store, and the current folder if the project's is read-only. */
     private void findAllData() {
-        Path marks = FolderClaim.marks(folder);
+        Path marks = FolderClaim.marks(folder());
         boolean isWritable =
-                Files.exists(marks) ? Files.isDirectory(marks) && Files.isWritable(marks) : Files.isWritable(folder);
+                Files.exists(marks) ? Files.isDirectory(marks) && Files.isWritable(marks) : Files.isWritable(folder());
         boolean isElsewhere = log.given().isPresent() && !isWritable;
         ProjectLayout local = layout(isElsewhere ? FolderClaim.marks(Path.of("")) : existingData());
         upgrade = new ProjectUpgrade(
-                folder,
-                Math.min(local.storedFormat(), backup.storedFormat(folder)),
+                folder(),
+                Math.min(local.storedFormat(), backup.storedFormat(folder())),
                 local.statesIfHere(),
                 dialect,
                 jsonStrings);
     }
 
     Backups.Settings backupSettings() {
-        return backup.settings(folder);
+        return backup.settings(folder());
     }
 
     /** The data directory that an embedded broker would continue with; null if there is none. */
     @Nullable
     Path existingData() {
-        return log.existingData(folder);
+        return log.existingData(folder());
     }
 
     /** The data directory of the settings, or the default one. */
     Path configuredData() {
-        return log.configuredData(folder);
+        return log.configuredData(folder());
     }
 
     /** @param data of the embedded broker; null with an external one */
     ProjectLayout layout(@Nullable Path data) {
-        return new ProjectLayout(folder, data, page.secureFolder(folder));
+        return new ProjectLayout(folder(), data, page.secureFolder(folder()));
     }
 
     /** Every command asks for it before it uses the project's data, so this also refuses the data of a later release. */
@@ -289,39 +289,39 @@ final class UpCommand implements Callable<Integer> {
         int workerCount = workers.count();
         Said said = new Said(terminal);
 
-        Restore.requireFinished(folder);
+        Restore.requireFinished(folder());
         ProjectZone.adopt(zone());
         if (confirmsRestore) {
-            UnconfirmedRestore.confirm(folder);
+            UnconfirmedRestore.confirm(folder());
         }
-        UnconfirmedRestore.requireConfirmed(folder);
+        UnconfirmedRestore.requireConfirmed(folder());
         var unused = backupSettings(); // a mistake in them is reported before anything starts
         var unusedToo = verify.settings();
         findAllData();
         upgrade().requirePossible();
         alerts.read(this::mayBePipeline, terminal);
-        FolderClaim.Place other = standby.predecessor(folder).orElse(null);
+        FolderClaim.Place other = standby.predecessor(folder()).orElse(null);
         if (other != null) {
             standby.inheritPorts(other);
         }
-        HttpAddress address = page.address(folder);
+        HttpAddress address = page.address(folder());
         if (other != null) {
             Warmup.run(workerCount, dialect());
         }
         try (Leadership leadership = new Leadership(backup, address, terminal);
-                Service service = new Service(said::say, DeployedPipelines.watch(folder));
+                Service service = new Service(said::say, DeployedPipelines.watch(folder()));
                 Stage ready = other == null ? null : new Stage(projectOf(other), service, address, terminal);
                 FolderClaim claim = other == null
-                        ? FolderClaim.take(folder).orElse(null)
+                        ? FolderClaim.take(folder()).orElse(null)
                         : standby.succeed(
                                 other,
-                                folder,
+                                folder(),
                                 ready,
                                 address,
                                 terminal,
                                 () -> log.given().ifPresent(broker -> leadership.follow(broker, layout(null))))) {
             if (claim == null) {
-                terminal.say("Cannot write to " + folder + ", so commands such as millrace status need --url.");
+                terminal.say("Cannot write to " + folder() + ", so commands such as millrace status need --url.");
             }
             try {
                 return run(claim, leadership, service, ready, address, said);
@@ -338,15 +338,15 @@ final class UpCommand implements Callable<Integer> {
     /** What some SQL files would change. The project must not run; its broker does for so long, but none of its pipelines. */
     ChangePlan planStopped(Path files, boolean comparesRows) throws IOException {
         Terminal terminal = new Terminal();
-        Restore.requireFinished(folder);
+        Restore.requireFinished(folder());
         ProjectZone.adopt(zone());
         findAllData();
-        try (FolderClaim claim = FolderClaim.take(folder).orElse(null);
-                KafkaLog kafka = log.open(folder, new PageOptions(), terminal);
+        try (FolderClaim claim = FolderClaim.take(folder()).orElse(null);
+                KafkaLog kafka = log.open(folder(), new PageOptions(), terminal);
                 SchemaRegistry schemas =
                         registry.open(HttpAddress.onThisMachine(0), kafka.bootstrapServers(), terminal);
                 PipelineRuntime runtime = PipelineRuntime.create(kafka.bootstrapServers(), terminal);
-                RemotePipelines elsewhere = DeployedPipelines.watch(folder)) {
+                RemotePipelines elsewhere = DeployedPipelines.watch(folder())) {
             return ProjectChanges.plan(runtime, project(claim, kafka, schemas), elsewhere, files, comparesRows);
         }
     }
@@ -354,8 +354,8 @@ final class UpCommand implements Callable<Integer> {
     /** Whether a file or a table has the name; the catalog cannot be read before the variables are known. */
     private boolean mayBePipeline(String name) {
         Pattern defined = Pattern.compile("(?i:TABLE|VIEW|INTO|EXISTS)\\s+`?" + Pattern.quote(name) + "(?!\\w)");
-        return Files.isDirectory(folder)
-                && ProjectCatalog.read(folder, variables).files().stream()
+        return Files.isDirectory(folder())
+                && ProjectCatalog.read(folder(), variables).files().stream()
                         .anyMatch(file -> ProjectFiles.pipelineName(file.path()).equals(name)
                                 || defined.matcher(file.source().text()).find());
     }
@@ -382,14 +382,15 @@ final class UpCommand implements Callable<Integer> {
         try (KafkaLog kafka = openAsLeader(claim, leadership, ready, terminal);
                 Publisher publisher = new Publisher(
                         kafka.bootstrapServers(),
-                        claim == null ? null : folder,
+                        claim == null ? null : folder(),
                         service,
                         () -> policies.get().get());
                 SchemaRegistry schemas = registry.open(address, kafka.bootstrapServers(), terminal);
                 ConnectService plugins = connect.open(address, kafka.bootstrapServers(), terminal);
                 Journal journal = claim == null ? null : new Journal(claim.journal(), service::names);
                 Stage stage = stage(project(claim, kafka, schemas), ready, service, address, terminal);
-                StateStore store = backup.openStateStore(folder, kafka, stage.states(), leadership.gate(), said::say);
+                StateStore store =
+                        backup.openStateStore(folder(), kafka, stage.states(), leadership.gate(), said::say);
                 Backups backups = new Backups(
                         layout(kafka.dataDirectory()),
                         stage.jobStates(text -> said.say(null, text)),
@@ -405,7 +406,7 @@ final class UpCommand implements Callable<Integer> {
                 Verifications verifications = new Verifications(
                         () -> service.checks(sql.momentQueries()),
                         verify.settings(),
-                        FolderClaim.marks(folder).resolve("verified.json"),
+                        FolderClaim.marks(folder()).resolve("verified.json"),
                         text -> said.say(null, text))) {
             said.journal = journal;
             Serving serving = stage.serving();
@@ -414,7 +415,7 @@ final class UpCommand implements Callable<Integer> {
             serving.answerBackups(backups);
             serving.answerVerifications(verifications);
             serving.showProject(
-                    folder, service::catalog, allowsDdl ? Writers.OPERATORS_AND_LOCAL_CLIENTS : Writers.OPERATORS);
+                    folder(), service::catalog, allowsDdl ? Writers.OPERATORS_AND_LOCAL_CLIENTS : Writers.OPERATORS);
             leadership.closeProbes();
             stage.listen(address, terminal);
             ShutdownGuard guard = ShutdownGuard.closing(List.of(
@@ -433,7 +434,7 @@ final class UpCommand implements Callable<Integer> {
                     kafka));
             try {
                 serving.showSchemas(schemas.url());
-                service.alertWith(alerts.start(serving, page.forOthers(folder, serving.url())));
+                service.alertWith(alerts.start(serving, page.forOthers(folder(), serving.url())));
                 announce(claim, address, serving, kafka, schemas, sql);
                 service.keepRemovedState(removedStateRetention);
                 if (waitsForApply) {
@@ -441,7 +442,7 @@ final class UpCommand implements Callable<Integer> {
                 }
                 service.allowDdlServers(ddlServers);
                 service.recoverWith(new CatalogSettings(
-                        store == null ? null : store.jars(), page.ownUsers(folder), Set.copyOf(keptFiles)));
+                        store == null ? null : store.jars(), page.ownUsers(folder()), Set.copyOf(keptFiles)));
                 service.protectWith(AccessControl.of(address, serving.acls()));
                 stage.start(START_LIMIT);
                 backups.start();
@@ -452,7 +453,7 @@ final class UpCommand implements Callable<Integer> {
                         address(serving, kafka, schemas) + "   SQL: " + sql.url()
                                 + (plugins.url() == null ? "" : "   Kafka Connect: " + plugins.url()) + "   Pipelines: "
                                 + pipelines(service) + "   Ctrl-C stops.");
-                page.forOthers(folder, serving.url())
+                page.forOthers(folder(), serving.url())
                         .ifPresent(url -> said.say(null, forOthers(url, kafka, address.access() != null)));
                 while (!guard.awaitStopped(CHECK_INTERVAL_MILLIS)) {
                     guard.requireAlive();
@@ -490,9 +491,9 @@ final class UpCommand implements Callable<Integer> {
     private KafkaLog openAsLeader(
             @Nullable FolderClaim claim, Leadership leadership, @Nullable Stage ready, Terminal terminal)
             throws InterruptedException {
-        KafkaLog kafka = log.open(folder, page, terminal);
+        KafkaLog kafka = log.open(folder(), page, terminal);
         if (claim != null) {
-            BrokerFolder.recordChoice(folder, kafka.isOwn());
+            BrokerFolder.recordChoice(folder(), kafka.isOwn());
         }
         layout(claim == null && !kafka.isOwn() ? FolderClaim.marks(Path.of("")) : kafka.dataDirectory())
                 .recordFormatIfNew();
@@ -514,11 +515,11 @@ final class UpCommand implements Callable<Integer> {
             return () -> RowPolicies.NONE;
         }
         ProjectCatalog catalog = ProjectCatalog.read(
-                folder,
+                folder(),
                 variables(new Addresses("localhost:9092", SchemaRegistry.STANDARD_URL)),
                 new ProjectCatalog.Options(runFolders, file -> false));
-        ProjectPolicies declared = new ProjectPolicies(folder, catalog, null);
-        RowPolicies written = Protection.read(layout(log.existingData(folder)).protection())
+        ProjectPolicies declared = new ProjectPolicies(folder(), catalog, null);
+        RowPolicies written = Protection.read(layout(log.existingData(folder())).protection())
                 .map(stored ->
                         stored.declarePrivileges(declared, relation -> "").inForce(declared, role -> true))
                 .orElseGet(declared::inForce);
@@ -585,12 +586,12 @@ final class UpCommand implements Callable<Integer> {
     /** The project as another process runs it. */
     private Project projectOf(FolderClaim.Place other) {
         Addresses addresses = new Addresses(log.given().orElse(other.broker()), other.registry());
-        return project(addresses, log.existingData(folder), folder);
+        return project(addresses, log.existingData(folder()), folder());
     }
 
     private Project project(@Nullable FolderClaim claim, KafkaLog kafka, SchemaRegistry schemas) {
         Addresses addresses = new Addresses(kafka.bootstrapServers(), schemas.url());
-        return project(addresses, kafka.dataDirectory(), claim == null ? Path.of("") : folder);
+        return project(addresses, kafka.dataDirectory(), claim == null ? Path.of("") : folder());
     }
 
     /**
@@ -602,7 +603,7 @@ final class UpCommand implements Callable<Integer> {
     private Project project(Addresses addresses, @Nullable Path ownLog, Path writable) {
         Path states = (ownLog == null ? writable.resolve(".millrace") : ownLog).resolve("pipelines");
         return new Project(
-                folder,
+                folder(),
                 variables(addresses),
                 addresses.log(),
                 ownLog != null,
@@ -615,7 +616,7 @@ final class UpCommand implements Callable<Integer> {
         Map<String, String> all = new LinkedHashMap<>();
         all.put(LogOptions.VARIABLE, addresses.log());
         all.put(LogOptions.REGISTRY_VARIABLE, addresses.registry());
-        all.put("DATA", folder.toAbsolutePath().normalize().toString());
+        all.put("DATA", folder().toAbsolutePath().normalize().toString());
         all.putAll(dialect().asVariables());
         all.putAll(jsonStrings().asVariables());
         all.putAll(variables);

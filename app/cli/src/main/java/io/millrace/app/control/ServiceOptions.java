@@ -26,6 +26,13 @@ public final class ServiceOptions {
             description = "The server's address, instead of its folder, such as http://localhost:8080.")
     private @Nullable String url;
 
+    /** For a command without other arguments. */
+    public static ServiceOptions withArgument() {
+        ServiceOptions options = new ServiceOptions();
+        options.folder = new FolderOption.OrArgument();
+        return options;
+    }
+
     /** Where the pipelines of the folder run; empty if they do not. */
     Optional<FolderClaim.Place> place() {
         return FolderClaim.find(folder.path());

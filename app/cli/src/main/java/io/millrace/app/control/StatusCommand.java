@@ -39,7 +39,7 @@ public final class StatusCommand implements Callable<Integer> {
     private boolean waits;
 
     @Mixin
-    private ServiceOptions service = new ServiceOptions();
+    private ServiceOptions service = ServiceOptions.withArgument();
 
     @Override
     public Integer call() throws Exception {

@@ -8,6 +8,7 @@ import io.millrace.connect.registry.RegisteredSchema;
 import io.millrace.connect.registry.TableOfSchema;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.plan.spec.KafkaDefaults;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlToken;
@@ -69,10 +70,11 @@ final class TableStatement {
         }
         Map<String, String> options = new LinkedHashMap<>();
         options.put("connector", "kafka");
+        Map<String, String> defaults = KafkaDefaults.missing(topic, options, null);
         options.put("topic", topic);
-        options.put("properties.bootstrap.servers", "${BROKER}");
-        options.put("scan.startup.mode", "earliest-offset");
         options.put("format", table.format());
+        options.entrySet().removeAll(defaults.entrySet());
+
         if (table.format().endsWith("confluent")) { // JSON says itself what is in it
             options.put(table.format() + ".url", "${REGISTRY}");
         }

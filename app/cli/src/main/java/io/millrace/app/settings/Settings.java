@@ -79,7 +79,10 @@ public final class Settings {
     private static Map<String, OptionSpec> options(CommandSpec command) {
         Map<String, OptionSpec> options = new LinkedHashMap<>();
         for (OptionSpec option : command.options()) {
-            boolean isAboutTheCall = option.usageHelp() || option.versionHelp() || option.inherited();
+            boolean isAboutTheCall = option.usageHelp()
+                    || option.versionHelp()
+                    || option.inherited()
+                    || option.longestName().equals("--folder");
             if (!isAboutTheCall && option.longestName().startsWith("--")) {
                 options.put(Setting.key(option), option);
             }

@@ -50,9 +50,9 @@ public final class ProjectScripts {
     }
 
     /** Makes what the files define known to a session. */
-    public void introduce(SqlSession session, PipelineRuntime runtime) {
+    public void introduce(SqlSession session, PipelineRuntime runtime, Map<String, String> ofSession) {
         ProjectCatalog catalog = catalog();
-        session.know(catalog.names());
+        session.know(catalog.names(), ofSession);
         session.know(catalog.definitions(), new ProjectPlanner(catalog, runtime::plan)::declaration);
     }
 

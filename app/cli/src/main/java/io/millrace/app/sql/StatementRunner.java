@@ -100,7 +100,7 @@ public final class StatementRunner implements AutoCloseable {
         this.queries = new QueryCache(withJsonStrings(runtime.plannerOptions(), JsonStrings.of(options.variables())));
         this.planner = new PlannerThread(() -> {
             SqlSession session = new SqlSession(queries.sessionOptions());
-            project.introduce(session, runtime);
+            project.introduce(session, runtime, options.variables());
             return session;
         });
     }

@@ -33,9 +33,4 @@ public interface KafkaBackedConnector extends Connector {
     default boolean includes(SourceCoverage one, SourceCoverage other) {
         return CoverageComparison.includes(one, other);
     }
-
-    /** The {@code scan.startup.mode} of a table that sets none. */
-    default String defaultStartupMode() {
-        return "earliest-offset";
-    }
 }

@@ -136,11 +136,6 @@ public final class KafkaConnector implements KafkaBackedConnector {
     }
 
     @Override
-    public String defaultStartupMode() {
-        return upsert ? "earliest-offset" : "group-offsets";
-    }
-
-    @Override
     public Reread reread(TableDefinition table, @Nullable SourceCoverage coverage, boolean needsVersions) {
         return history(table, false).reread(coverage, needsVersions);
     }
@@ -174,7 +169,7 @@ public final class KafkaConnector implements KafkaBackedConnector {
         if (range.needsGroup() && properties.groupId() == null) {
             throw options.wrong(
                     "'properties.group.id' is missing",
-                    "It is required to read from or up to a group's offsets. With 'scan.startup.mode' = 'earliest-offset', it is not.");
+                    "It is required to read from or up to a group's offsets, which 'properties.auto.offset.reset' implies without a 'scan.startup.mode'.");
         }
         options.get(FactoryUtil.WATERMARK_EMIT_STRATEGY); // the engine applies it; an invalid value fails here
         KeyValueLayout layout = layout(options);

@@ -9,12 +9,14 @@ import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOp
 
 import io.millrace.connect.TableOptions;
 import io.millrace.dataflow.SourceRequest;
+import io.millrace.plan.spec.KafkaDefaults;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.ConfigurationUtils;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.ScanBoundedMode;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.ScanStartupMode;
 
@@ -44,7 +46,9 @@ record ScanRange(
     }
 
     static ScanRange forKafka(TableOptions options, TopicSelection topics) {
-        ScanStartupMode start = options.get(SCAN_STARTUP_MODE);
+        ScanStartupMode start = options.find(SCAN_STARTUP_MODE)
+                .orElseGet(() -> ConfigurationUtils.convertValue(
+                        KafkaDefaults.startupMode(options.table().options()), ScanStartupMode.class));
         return withBound(
                 options,
                 topics,

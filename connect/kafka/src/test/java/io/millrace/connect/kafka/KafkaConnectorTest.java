@@ -177,7 +177,9 @@ class KafkaConnectorTest {
                 "properties.bootstrap.servers",
                 "localhost:9092",
                 "format",
-                "json");
+                "json",
+                "scan.startup.mode",
+                "group-offsets");
         assertThat(refusal(table)).hasMessageContaining("'properties.group.id' is missing");
     }
 

@@ -2,6 +2,7 @@ package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
+import io.millrace.plan.spec.KafkaDefaults;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
@@ -15,31 +16,38 @@ import io.millrace.planner.text.StatementNames.Name;
 import io.millrace.planner.text.StatementNames.Written;
 import io.millrace.planner.text.TokenReplacements;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * The schemas, servers and names that a set of scripts declares. {@link #resolve} makes a statement independent of them: an object of a
- * schema gets {@linkplain SearchPath the project's name} as one quoted identifier, and a server's options replace its name. So the planner
+ * schema gets {@linkplain SearchPath the project's name} as one quoted identifier, and a server's options replace its name, and a Kafka table gets its {@link KafkaDefaults}. So the planner
  * and the stored SQL of a pipeline need to know neither.
  *
  * @param schemas those besides {@code public}
  * @param servers their options, by name
  * @param defined empty unless there are schemas
+ * @param templates the tables that only serve to be copied with {@code LIKE}, whose copies may have what they lack
  */
-public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>> servers, Set<Name> defined) {
-    public static final ProjectNames NONE = new ProjectNames(Set.of(), Map.of(), Set.of());
+public record ProjectNames(
+        Set<String> schemas, Map<String, Map<String, String>> servers, Set<Name> defined, Set<String> templates) {
+    public static final ProjectNames NONE = new ProjectNames(Set.of(), Map.of(), Set.of(), Set.of());
 
     /** The option by which a table names its server. */
     public static final String SERVER = "server";
+
+    private static final String CONNECTOR = "connector";
 
     /** @param files the statements of each, whose directives are well-formed */
     public static ProjectNames of(List<List<SqlStatement>> files) {
@@ -48,7 +56,8 @@ public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>>
 
     /** The same with the declarations of more files, each of which begins with this search path. */
     ProjectNames with(List<List<SqlStatement>> files, SearchPath initial) {
-        ProjectNames all = new ProjectNames(new TreeSet<>(schemas), new TreeMap<>(servers), new HashSet<>(defined));
+        ProjectNames all = new ProjectNames(
+                new TreeSet<>(schemas), new TreeMap<>(servers), new HashSet<>(defined), templatesIn(files));
         files.stream()
                 .flatMap(List::stream)
                 .flatMap(statement -> Directive.of(statement).stream())
@@ -66,6 +75,24 @@ public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>>
             files.forEach(file -> all.addDefined(file, initial));
         }
         return all;
+    }
+
+    private static Set<String> templatesIn(List<List<SqlStatement>> files) {
+        Set<String> copied = usedBy(files, ProjectNames::hasLike);
+        if (!copied.isEmpty()) {
+            copied.removeAll(usedBy(files, statement -> statement.kind() != StatementKind.CREATE_TABLE));
+        }
+        return copied;
+    }
+
+    private static Set<String> usedBy(List<List<SqlStatement>> files, Predicate<SqlStatement> isUser) {
+        return files.stream()
+                .flatMap(List::stream)
+                .filter(isUser)
+                .flatMap(statement -> StatementNames.writtenUses(statement).stream())
+                .filter(use -> use.kind() == StatementNames.Kind.RELATION)
+                .map(use -> use.last().value())
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     private void addDefined(List<SqlStatement> file, SearchPath initial) {
@@ -122,7 +149,7 @@ public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>>
                 }
                 replaceNames(statement, path, edits);
             }
-            replaceServer(statement, edits);
+            completeOptions(statement, path, script.variables(), edits);
         }
         List<SqlStatement> resolved = kept.stream().map(edits::applyTo).toList();
         return resolved.equals(script.statements()) ? script : new Script(script.files(), script.variables(), resolved);
@@ -130,9 +157,13 @@ public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>>
 
     /** The same for one statement. */
     public SqlStatement resolve(SqlStatement statement, SearchPath path) {
+        return resolve(statement, path, Map.of());
+    }
+
+    SqlStatement resolve(SqlStatement statement, SearchPath path, Map<String, String> variables) {
         TokenReplacements edits = new TokenReplacements();
         replaceNames(statement, path, edits);
-        replaceServer(statement, edits);
+        completeOptions(statement, path, variables, edits);
         return edits.applyTo(statement);
     }
 
@@ -254,32 +285,77 @@ public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>>
                 : Optional.empty();
     }
 
-    /** The table's own options take precedence. */
-    private void replaceServer(SqlStatement statement, TokenReplacements edits) {
-        SqlToken name = statement
-                .optionValue(SERVER)
-                .filter(value -> isTableOption(statement, value))
-                .orElse(null);
-        if (name != null && statement.optionKey("connector").isEmpty()) {
-            String options = server(statement, name, name.value()).entrySet().stream()
-                    .filter(option -> statement.optionKey(option.getKey()).isEmpty())
-                    .map(option -> SqlToken.literal(option.getKey()) + " = " + SqlToken.literal(option.getValue()))
-                    .collect(Collectors.joining(", "));
-            edits.replace(statement, statement.optionKey(SERVER).orElseThrow(), name, options);
+    /** Adds the options of a table's server, and the defaults. Its own options take precedence. */
+    private void completeOptions(
+            SqlStatement statement, SearchPath path, Map<String, String> variables, TokenReplacements edits) {
+        List<SqlToken> head = switch (statement.kind()) {
+            case CREATE_TABLE -> statement.tokens();
+            case CREATE_TABLE_AS ->
+                statement.tokens().stream()
+                        .takeWhile(token -> !token.isWord("AS"))
+                        .toList();
+            default -> List.of();
+        };
+        Map<String, String> options = new HashMap<>();
+        Map<String, Integer> places = new HashMap<>();
+        for (int at = 0; at + 2 < head.size(); at++) {
+            if (head.get(at).kind() == SqlToken.Kind.STRING
+                    && head.get(at + 1).isSymbol("=")
+                    && head.get(at + 2).kind() == SqlToken.Kind.STRING) {
+                options.put(head.get(at).value(), head.get(at + 2).value());
+                places.put(head.get(at).value(), at);
+            }
+        }
+        Integer key = places.getOrDefault(CONNECTOR, places.get(SERVER));
+        if (key == null) {
+            return;
+        }
+        SqlToken value = head.get(key + 2);
+        boolean hasServer = !options.containsKey(CONNECTOR);
+        Map<String, String> added = new LinkedHashMap<>(hasServer ? server(statement, value, value.value()) : Map.of());
+        added.keySet().removeAll(options.keySet());
+        options.putAll(added);
+        StatementNames.writtenSubject(statement)
+                .filter(table -> !templates.contains(table.last().value()) && !inheritsOptions(statement))
+                .map(table -> created(table, path).orElse(table.last().value()))
+                .ifPresent(table -> added.putAll(
+                        KafkaDefaults.missing(table, options, variables.get(KafkaDefaults.BROKER_VARIABLE))));
+        String text = added.entrySet().stream()
+                .map(option -> SqlToken.literal(option.getKey()) + " = " + SqlToken.literal(option.getValue()))
+                .collect(Collectors.joining(", "));
+        if (hasServer) {
+            edits.replace(statement, head.get(key), value, text);
+        } else if (!added.isEmpty()) {
+            edits.replace(statement, value, value, SqlToken.literal(value.value()) + ", " + text);
         }
     }
 
-    private static boolean isTableOption(SqlStatement statement, SqlToken value) {
+    private static boolean inheritsOptions(SqlStatement statement) {
+        return !usedBy(List.of(List.of(statement)), ProjectNames::hasLike).isEmpty();
+    }
+
+    private static boolean hasLike(SqlStatement statement) {
         return statement.kind() == StatementKind.CREATE_TABLE
-                || (statement.kind() == StatementKind.CREATE_TABLE_AS
-                        && statement.tokens().stream()
-                                .takeWhile(token -> !token.isWord("AS"))
-                                .anyMatch(value::equals));
+                && statement.tokens().stream().anyMatch(token -> token.isWord("LIKE"));
+    }
+
+    /** Where the file of a resolved table could name its topic, if that is the table's name by default. */
+    public static OptionalInt placeOfDefaultTopic(Definitions.Definition table) {
+        SqlStatement create = table.create();
+        SqlToken connector = create.optionValue(CONNECTOR).orElse(null);
+        SqlToken topic = create.optionValue(KafkaDefaults.TOPIC).orElse(null);
+        return connector != null
+                        && topic != null
+                        && topic.value().equals(table.place().name().text())
+                        && create.position(topic).offset()
+                                == create.position(connector).offset()
+                ? OptionalInt.of(create.endOffset(topic))
+                : OptionalInt.empty();
     }
 
     private Map<String, String> server(SqlStatement statement, SqlToken place, String name) {
         Map<String, String> options = servers.get(name);
-        if (options == null || !options.containsKey("connector")) {
+        if (options == null || !options.containsKey(CONNECTOR)) {
             throw SqlError.in(
                     statement,
                     place,

@@ -4,14 +4,17 @@ import io.millrace.base.SearchPath;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import java.util.List;
+import java.util.Map;
 
 /** Resolves the statements of an interactive session, each by the project and the statements before it. */
 public final class SessionNames {
     private ProjectNames names = ProjectNames.NONE;
     private SearchPath path = SearchPath.DEFAULT;
+    private Map<String, String> variables = Map.of();
 
-    public void know(ProjectNames project) {
+    public void know(ProjectNames project, Map<String, String> ofProject) {
         names = project;
+        variables = ofProject;
     }
 
     /** Runs a statement if it is a {@link Directive}; returns whether it is one. */
@@ -41,6 +44,6 @@ public final class SessionNames {
 
     public SqlStatement resolve(SqlStatement statement) {
         names = names.with(List.of(List.of(statement)), path);
-        return names.resolve(statement, path);
+        return names.resolve(statement, path, variables);
     }
 }

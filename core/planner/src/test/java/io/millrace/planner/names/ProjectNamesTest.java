@@ -16,6 +16,7 @@ import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ProjectNamesTest {
@@ -54,6 +55,52 @@ class ProjectNamesTest {
         assertThat(Planner.plan(Script.of("stored", planned.sql()), PlannerOptions.defaults())
                         .sql())
                 .isEqualTo(planned.sql());
+    }
+
+    private static PlannedScript planWithBroker(String sql) {
+        Map<String, String> variables = Map.of(SqlDialect.KEY, "postgres", "BROKER", "here:1");
+        return Planner.plan(Script.read(List.of(new SqlFile("a.sql", sql)), variables), PlannerOptions.defaults());
+    }
+
+    @Test
+    void aKafkaTableGetsOnlyTheOptionsThatItLacks() {
+        PlannedScript planned = planWithBroker("""
+                CREATE SCHEMA s; CREATE SERVER there WITH (connector = 'kafka', properties.bootstrap.servers = 'there:1');
+                CREATE TABLE s.orders (id int) WITH (connector = kafka);
+                CREATE TABLE Remote (id int) WITH (server = 'there', value.json.ignore-parse-errors = 'true');
+                CREATE TABLE many (id int) WITH (connector = 'kafka', topic-pattern = 'm.*', format = 'csv');
+                CREATE TABLE latest (id int PRIMARY KEY) WITH (connector = 'upsert-kafka');
+                INSERT INTO latest SELECT id FROM s.orders UNION TABLE remote UNION TABLE many;
+                CREATE TABLE keyed WITH (connector = 'kafka', key.fields = 'id') AS SELECT id FROM many WHERE 'topic' = 'topic'""");
+        assertThat(planned.tables())
+                .extracting(table ->
+                        new TreeMap<>(table.options()).toString().replace("properties.bootstrap.servers", "at"))
+                .containsExactlyInAnyOrder(
+                        "{connector=kafka, format=json, at=here:1, topic=s.orders}",
+                        "{connector=kafka, at=there:1, topic=remote, value.format=json, value.json.ignore-parse-errors=true}",
+                        "{connector=kafka, format=csv, at=here:1, topic-pattern=m.*}",
+                        "{connector=upsert-kafka, key.format=json, at=here:1, topic=latest, value.format=json}",
+                        "{connector=kafka, format=json, key.fields=id, key.format=json, at=here:1, topic=keyed}");
+        assertThat(planWithBroker(planned.sql()).sql()).isEqualTo(planned.sql());
+    }
+
+    @Test
+    void tablesThatWereCompleteKeepTheirText() {
+        String sql = """
+                SET 'table.sql-dialect' = 'flink';
+                CREATE TABLE base (id INT) WITH ('connector' = 'kafka', 'properties.bootstrap.servers' = 'x:1');
+                CREATE TABLE many WITH ('topic-pattern' = 'm.*', 'value.format' = 'csv', 'properties.group.id' = 'g') LIKE base;
+                CREATE TABLE copy WITH ('connector' = 'kafka', 'topic' = 'c', 'format' = 'json') LIKE base;
+                CREATE TABLE sink (id INT) WITH ('connector' = 'kafka', 'topic' = 's', 'format' = 'json', 'properties.bootstrap.servers' = 'x:1');
+                INSERT INTO sink SELECT * FROM many UNION ALL SELECT * FROM copy""";
+        Script script = Script.read(List.of(new SqlFile("a.sql", sql)), Map.of("BROKER", "here:1"));
+        assertThat(ProjectNames.alone(script)).isSameAs(script);
+    }
+
+    @Test
+    void noInternalTopicIsADefault() {
+        assertThatThrownBy(() -> planWithBroker("CREATE TABLE _schemas WITH (connector = 'kafka') AS SELECT 1 AS n"))
+                .hasMessageContaining("topic");
     }
 
     @Test

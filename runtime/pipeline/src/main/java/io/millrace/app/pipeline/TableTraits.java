@@ -20,6 +20,7 @@ import io.millrace.dataflow.TableDefinition;
 import io.millrace.engine.graph.OptionMeaning;
 import io.millrace.engine.graph.VersionedTables;
 import io.millrace.plan.TableSourceScan;
+import io.millrace.plan.spec.KafkaDefaults;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import java.net.URI;
@@ -227,8 +228,7 @@ public final class TableTraits {
 
     /** If not, a new reader continues where its consumer group is, or at the end. */
     public boolean startsAtBeginning(PlannedTable source) {
-        String usual = connector(source) instanceof KafkaBackedConnector kafka ? kafka.defaultStartupMode() : "";
-        return !CONTINUING_MODES.contains(source.options().getOrDefault("scan.startup.mode", usual));
+        return !CONTINUING_MODES.contains(KafkaDefaults.startupMode(source.options()));
     }
 
     /** Whether a source of the table reads topics. */

@@ -16,6 +16,7 @@ import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.serve.pipeline.ChangePlan;
 import io.millrace.server.change.RebuildHarms;
+import io.millrace.server.change.RenamedTopics;
 import io.millrace.server.control.ProjectChanges;
 import io.millrace.server.plan.ProjectWatcher;
 import io.millrace.server.project.Project;
@@ -129,9 +130,10 @@ public final class MovingPipelines {
         return new StateTransitions(project.states(), runtime.traits()).destinations(script);
     }
 
-    /** See {@link RebuildHarms#keepsHistory}. */
+    /** See {@link RebuildHarms#keepsHistory}. A table that leaves its topic through a rename does not. */
     public boolean keepsHistory(PlannedScript old, PlannedScript next, StateMapping mapping, Set<String> reread) {
-        return new RebuildHarms(runtime, project).keepsHistory(old, next, mapping, reread);
+        return RenamedTopics.of(old, next, plans.catalog()).isEmpty()
+                && new RebuildHarms(runtime, project).keepsHistory(old, next, mapping, reread);
     }
 
     /** The pipelines of the project that read a served table. One that cannot be planned counts as a reader. */

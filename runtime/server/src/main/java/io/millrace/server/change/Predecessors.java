@@ -12,6 +12,7 @@ import io.millrace.engine.delivery.Destination;
 import io.millrace.engine.graph.OptionMeaning;
 import io.millrace.engine.recovery.StoredProgress;
 import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -94,6 +95,10 @@ public final class Predecessors {
     VersionChange.Context contextOf(Version version) {
         return VersionChange.Context.of(
                 context.runtime(), context.project().withStates(stored.asCurrent(version)), graph, plans);
+    }
+
+    ProjectCatalog catalog() {
+        return plans.catalog();
     }
 
     Optional<Version> current(String pipeline) {

@@ -80,6 +80,11 @@ public final class StoredEditFacts implements EditFacts {
     }
 
     @Override
+    public Optional<TopicChange> renamedTopic() {
+        return RenamedTopics.of(change.old(), change.wanted(), predecessors.catalog());
+    }
+
+    @Override
     public boolean hasState() {
         return change.mapping() != null;
     }

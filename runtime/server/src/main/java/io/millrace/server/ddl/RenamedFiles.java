@@ -2,6 +2,7 @@ package io.millrace.server.ddl;
 
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlToken;
@@ -14,7 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Puts a new name in place of an old one where a project's files define and use it, and changes nothing else in them. */
+/** Puts a new name in place of an old one where a project's files define and use it, and changes nothing else in them. A Kafka table keeps its topic. */
 final class RenamedFiles {
 
     private RenamedFiles() {}
@@ -31,17 +32,26 @@ final class RenamedFiles {
                         .filter(subject ->
                                 subject.name().equals(definition.place().name()))
                         .ifPresent(mentions::add));
+        String keptTopic =
+                ", 'topic' = " + SqlToken.literal(definition.place().name().text());
         Map<ProjectFile, String> texts = new LinkedHashMap<>();
         for (ProjectFile file : catalog.files()) {
             NavigableMap<Integer, Integer> lengths = new TreeMap<>();
+
             for (Mention mention : mentions) {
                 if (mention.statement().file().equals(file.source())) {
                     lengths.put(mention.position().offset(), mention.position().length());
                     qualifiers(mention).forEach(place -> lengths.put(place.offset(), place.length()));
                 }
             }
+
+            if (definition.file().equals(file.source())) {
+                ProjectNames.placeOfDefaultTopic(definition).ifPresent(offset -> lengths.put(offset, 0));
+            }
             StringBuilder text = new StringBuilder(file.source().text());
-            lengths.descendingMap().forEach((offset, length) -> text.replace(offset, offset + length, spelling));
+            lengths.descendingMap()
+                    .forEach((offset, length) ->
+                            text.replace(offset, offset + length, length == 0 ? keptTopic : spelling));
             if (!lengths.isEmpty()) {
                 texts.put(file, text.toString());
             }

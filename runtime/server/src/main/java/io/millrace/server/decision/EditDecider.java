@@ -23,8 +23,11 @@ public record EditDecider(String name, EditFacts edit, Consent consent) {
                 .map(this::go)
                 .orElseGet(this::byState);
         // Consumers of a keyed table's topic are better served by a rebuild, which sends them the new names.
-        decision = onceApplied(
-                decision instanceof Wait && edit.allows(Way.RENAME_COLUMNS) ? go(Way.RENAME_COLUMNS) : decision);
+        decision = decision instanceof Wait && edit.allows(Way.RENAME_COLUMNS) ? go(Way.RENAME_COLUMNS) : decision;
+        decision = onceApplied(edit.renamedTopic()
+                .filter(any -> consent.command() == null && !edit.hasBegun())
+                .<StartDecision>map(this::waiting)
+                .orElse(decision));
         return decision instanceof Wait wait
                 ? wait.with(edit.canOldRun() ? Meanwhile.RUNS_IF_IT_CAN : Meanwhile.SERVES_LAST_ROWS)
                 : decision;
@@ -110,6 +113,16 @@ public record EditDecider(String name, EditFacts edit, Consent consent) {
                                 kept,
                                 "",
                                 "; updates and deletes of earlier rows are right only if the change makes no difference to them"));
+    }
+
+    private Wait waiting(EditFacts.TopicChange topic) {
+        return new Wait(
+                "The new version of " + name
+                        + " waits for a decision, because the topic of a renamed table would change from '"
+                        + topic.from() + "' to '" + topic.to() + "'",
+                "To keep the topic, give the table the option topic = '" + topic.from()
+                        + "'. To change it, write topic = '" + topic.to() + "'.",
+                Harms.NONE);
     }
 
     private Wait waiting(String preface, Harms harms, String keepingState) {

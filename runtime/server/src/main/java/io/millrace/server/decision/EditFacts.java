@@ -1,6 +1,7 @@
 package io.millrace.server.decision;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** How the last version of a pipeline relates to the wanted one. */
@@ -24,6 +25,11 @@ public interface EditFacts {
             return obstacle == null && !dropsState && startingEmpty.isEmpty();
         }
     }
+
+    record TopicChange(String from, String to) {}
+
+    /** The topic that a table would leave only because it has a new name. */
+    Optional<TopicChange> renamedTopic();
 
     /** Whether {@code RESUME}, or one of the ways for renames, is possible without harm. */
     boolean allows(StartDecision.Way way);

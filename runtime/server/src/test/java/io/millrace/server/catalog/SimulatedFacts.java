@@ -57,6 +57,11 @@ record SimulatedFacts(
     }
 
     @Override
+    public Optional<TopicChange> renamedTopic() {
+        return Optional.empty();
+    }
+
+    @Override
     public EditFacts edit() {
         return this;
     }

@@ -4,10 +4,4 @@ CREATE TABLE orders (
   country STRING,
   amount  DECIMAL(10, 2),
   status  STRING
-) WITH (
-  'connector' = 'kafka',
-  'topic' = 'orders',
-  'properties.bootstrap.servers' = '${BROKER}',
-  'scan.startup.mode' = 'earliest-offset',
-  'format' = 'json'
-);
+) WITH ('connector' = 'kafka');

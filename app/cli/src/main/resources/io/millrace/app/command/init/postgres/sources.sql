@@ -4,10 +4,4 @@ CREATE TABLE orders (
   country text,
   amount  numeric(10, 2),
   status  text
-) WITH (
-  connector = 'kafka',
-  topic = 'orders',
-  properties.bootstrap.servers = '${BROKER}',
-  scan.startup.mode = 'earliest-offset',
-  format = 'json'
-);
+) WITH (connector = 'kafka');
