@@ -39,3 +39,4 @@ SELECT id FROM t WHERE timestamp < (SELECT now())
 SELECT id, CASE WHEN n <> 0 THEN timestamp + 12 / n * interval '1 hour' < now() END AS due FROM t
 SELECT id, is_due(timestamp) AS due FROM t
 SELECT id, ('now'::text)::date - 7 AS v FROM t
+SELECT id, timestamp < 'now' AS is_past, day = 'today' AS is_today, timestamp >= 'tomorrow' AS is_later FROM t

@@ -767,3 +767,39 @@ regexp_replace(t, 'b.*?a+', '-', 'g')
 ts::time > '12:30:45.5'
 ts::time = ts2::time
 extract(microsecond FROM ts::time)
+
+-- Degrees, hashes, justified intervals, and arithmetic on times
+sind(f)
+cosd(f)
+sind(k * 15) + cosd(l * 30)
+sind(x)
+tand(f)
+cotd(k * 45)
+tand(k * 90)
+asind(f)
+acosd(f)
+acosd(-f)
+atand(x)
+atan2d(f, g)
+factorial(l)
+hashtext(t)
+hashtext(t || u || digits)
+hmac(t, u, 'sha256')
+hmac(bytes, bytes, 'MD5')
+justify_hours(span::interval)::text
+justify_days(span::interval * k)::text
+justify_interval(span::interval - interval '31 days 1 hour')::text
+justify_hours(interval '1 day' * k - interval '5 hours' * l)::text
+justify_days(interval '1 mon' * k - interval '7 days' * l)::text
+tm + span::interval
+interval '25 hours' + tm
+tm - interval '1 mon 90 minutes'
+(tm - '08:00')::text
+array_positions(a, k)
+array_replace(a, k, l)
+array_replace(ta, u, t)
+date_part((ARRAY['epoch', 'Seconds', 'year', 'ms', 'doy'])[k], ts)
+date_part((ARRAY['timezone', 'hour', 'epoch'])[k], tz)
+date_part((ARRAY['day', 'second', 'epoch'])[k], span::interval)
+date_part(u, d)
+k OPERATOR(pg_catalog.*) l + 1

@@ -29,3 +29,16 @@ SELECT id, r.a, s.b, q.tags FROM t, jsonb_to_record(doc) r(a numeric(5, 1)), jso
 SELECT id, jsonb_path_query(doc, '$.tags[*] ? (@ != "y")') FROM t
 SELECT id, (SELECT coalesce(jsonb_agg(x), '[]') FROM (SELECT u.id, u.name FROM u WHERE u.k = t.k ORDER BY u.id DESC LIMIT 2) x) FROM t WHERE id < 8
 SELECT id, pg_typeof(status)::text AS a, pg_typeof(email)::text AS b, pg_typeof(ARRAY['2026-01-01'::timestamptz])::text AS c, array_position(enum_range(NULL::stage), status) FROM typed
+-- char(n) among other types of text
+SELECT concat(code, '|') FROM (SELECT code FROM typed UNION SELECT code FROM typed WHERE k > 1) x
+SELECT concat(code, '|') FROM (SELECT code FROM typed UNION SELECT 'other '::text UNION SELECT 'z'::char(2)) x
+SELECT concat(name, '|') FROM (SELECT name FROM typed UNION SELECT code FROM typed) x
+SELECT concat(code, '|') FROM (SELECT code FROM typed EXCEPT SELECT name FROM typed) x
+SELECT id, concat(coalesce(code, name), '|', coalesce(name, code), '|', CASE WHEN k = 1 THEN code ELSE name END, '|', CASE WHEN k = 1 THEN name ELSE code END, '|') FROM typed
+-- Bits and subscripts
+SELECT k, bit_or(id), bit_and(id) FILTER (WHERE id > 2), bit_or(k::smallint) AS small FROM typed GROUP BY k
+SELECT id, bit_or(k) OVER (ORDER BY id), array_replace(steps, 'placed', status), array_positions(steps, status) FROM typed
+SELECT id, i, steps[i] FROM typed, generate_subscripts(steps, 1) i
+SELECT code FROM typed UNION SELECT 'z'::char(2) UNION SELECT NULL
+SELECT code, k FROM typed UNION ALL SELECT 'z', 0 UNION ALL SELECT name::char(9), k FROM typed
+SELECT code FROM typed WHERE id IN (SELECT min(id) FROM typed GROUP BY code) UNION SELECT 'other'

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Functions of arrays, which have one dimension and begin at 1. The elements of all arguments have one type. */
@@ -71,6 +73,37 @@ public final class ArrayKernels {
             }
         }
         return null;
+    }
+
+    @AcceptsNull
+    public static @Nullable List<Integer> arrayPositions(@Nullable List<?> array, @Nullable Object value) {
+        return array == null
+                ? null
+                : IntStream.rangeClosed(1, array.size())
+                        .filter(at -> compare(array.get(at - 1), value) == 0)
+                        .boxed()
+                        .toList();
+    }
+
+    /** The array with a value at some of its positions. */
+    @AcceptsNull
+    public static @Nullable List<?> arrayWith(
+            @Nullable List<?> array, @Nullable List<Integer> positions, @Nullable Object value) {
+        if (array == null || positions == null) {
+            return array;
+        }
+        List<@Nullable Object> result = new ArrayList<>(array);
+        positions.forEach(at -> result.set(at - 1, value));
+        return result;
+    }
+
+    /** {@code bit_and} or {@code bit_or}, from the array of its values. */
+    public static @Nullable Long joinedBits(List<@Nullable Number> values, boolean isAnd) {
+        return values.stream()
+                .flatMap(Stream::ofNullable)
+                .map(Number::longValue)
+                .reduce((one, other) -> isAnd ? one & other : one | other)
+                .orElse(null);
     }
 
     public static boolean arrayContains(List<?> array, List<?> values) {

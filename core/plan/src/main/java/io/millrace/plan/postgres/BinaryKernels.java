@@ -2,15 +2,21 @@ package io.millrace.plan.postgres;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Locale;
 import org.apache.commons.codec.digest.DigestUtils;
+import org.apache.commons.codec.digest.HmacUtils;
 
 /** Functions of {@code bytea}. Text is UTF-8. */
 public final class BinaryKernels {
     private static final int BASE64_LINE = 76;
+    private static final int[] MIX_ROTATIONS = {4, 6, 8, 16, 19, 4};
+    private static final int[] FINAL_ROTATIONS = {14, 11, 25, 16, 4, 14, 24};
 
     private BinaryKernels() {}
 
@@ -50,6 +56,43 @@ public final class BinaryKernels {
 
     public static byte[] digest(byte[] bytes, String algorithm) {
         return DigestUtils.getDigest(algorithm).digest(bytes);
+    }
+
+    /** @param algorithm as pgcrypto names it */
+    public static byte[] hmac(byte[] bytes, byte[] key, String algorithm) {
+        String name = algorithm.toUpperCase(Locale.ROOT);
+        if (!name.matches("MD5|SHA(1|224|256|384|512)")) {
+            throw new IllegalArgumentException(
+                    "the supported algorithms are md5, sha1, sha224, sha256, sha384 and sha512, not " + algorithm);
+        }
+        // Java refuses an empty key. Every key is padded with zeros.
+        return new HmacUtils("Hmac" + name, key.length == 0 ? new byte[1] : key).hmac(bytes);
+    }
+
+    /** PostgreSQL's variant of Jenkins' lookup3, as on a little-endian machine. */
+    public static int hashBytes(byte[] bytes) {
+        int[] state = new int[3];
+        Arrays.fill(state, 0x9e3779b9 + bytes.length + 3923095);
+        ByteBuffer words =
+                ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length + 12)).order(ByteOrder.LITTLE_ENDIAN);
+        for (int block = 0; block < bytes.length / 12; block++) {
+            for (int i = 0; i < 3; i++) {
+                state[i] += words.getInt();
+            }
+            for (int i = 0; i < MIX_ROTATIONS.length; i++) {
+                int last = (i + 2) % 3;
+                state[i % 3] = (state[i % 3] - state[last]) ^ Integer.rotateLeft(state[last], MIX_ROTATIONS[i]);
+                state[last] += state[(i + 1) % 3];
+            }
+        }
+        state[0] += words.getInt();
+        state[1] += words.getInt();
+        state[2] += words.getInt() << Byte.SIZE;
+        for (int i = 0; i < FINAL_ROTATIONS.length; i++) {
+            int other = state[(i + 1) % 3];
+            state[(i + 2) % 3] = (state[(i + 2) % 3] ^ other) - Integer.rotateLeft(other, FINAL_ROTATIONS[i]);
+        }
+        return state[2];
     }
 
     public static String md5(byte[] bytes) {

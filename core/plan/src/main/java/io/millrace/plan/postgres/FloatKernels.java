@@ -166,6 +166,58 @@ public final class FloatKernels {
         return StrictMath.atan2(y, x);
     }
 
+    public static double sind(double angle) {
+        double turn = Math.abs(within(angle, Double.MAX_VALUE) % 360);
+        double half = turn > 180 ? 360 - turn : turn;
+        return ((angle % 360 < 0) == (turn > 180) ? 1 : -1) * sineOfAcute(half > 90 ? 180 - half : half);
+    }
+
+    public static double cosd(double angle) {
+        double turn = Math.abs(within(angle, Double.MAX_VALUE) % 360);
+        double half = turn > 180 ? 360 - turn : turn;
+        return half > 90 ? -cosineOfAcute(180 - half) : cosineOfAcute(half);
+    }
+
+    public static double tand(double angle) {
+        return sind(angle) / cosd(angle) / (sind(45) / cosd(45)) + 0.0;
+    }
+
+    public static double cotd(double angle) {
+        return cosd(angle) / sind(angle) / (cosd(45) / sind(45)) + 0.0;
+    }
+
+    /** Scaled as in PostgreSQL, so that the results for 30, 45, 60 and 90 degrees are exact. */
+    private static double sineOfAcute(double angle) {
+        return angle <= 30
+                ? sin(angle * RADIANS_PER_DEGREE) / sin(30 * RADIANS_PER_DEGREE) / 2
+                : cosineOfAcute(90 - angle);
+    }
+
+    private static double cosineOfAcute(double angle) {
+        return angle > 60
+                ? sineOfAcute(90 - angle)
+                : 1 - (1 - cos(angle * RADIANS_PER_DEGREE)) / (1 - cos(60 * RADIANS_PER_DEGREE)) / 2;
+    }
+
+    public static double asind(double value) {
+        if (value < 0) {
+            return -asind(-value);
+        }
+        return value <= 0.5 ? asin(value) / asin(0.5) * 30 : 90 - acos(value) / acos(0.5) * 60;
+    }
+
+    public static double acosd(double value) {
+        return value <= 0.5 ? 90 - asind(value) : acos(value) / acos(0.5) * 60;
+    }
+
+    public static double atand(double value) {
+        return atan(value) / atan(1) * 45;
+    }
+
+    public static double atan2d(double y, double x) {
+        return atan2(y, x) / atan(1) * 45;
+    }
+
     public static long floatBucket(double value, double low, double high, int count) {
         require(count > 0, "count must be greater than zero");
         require(

@@ -71,6 +71,22 @@ public final class IntervalKernels {
                 interval.months() / divisor, interval.days() / divisor, (double) interval.micros() / divisor);
     }
 
+    public static String justifyHours(String text) {
+        Interval interval = Interval.parse(text);
+        long micros = new Interval(0, interval.days(), interval.micros()).length();
+        return intervalOf(interval.months(), micros / DAY, micros % DAY);
+    }
+
+    public static String justifyDays(String text) {
+        Interval interval = Interval.parse(text);
+        long days = (long) interval.months() * DAYS_PER_MONTH + interval.days();
+        return intervalOf(days / DAYS_PER_MONTH, days % DAYS_PER_MONTH, interval.micros());
+    }
+
+    public static String justifyInterval(String text) {
+        return justifyDays(elapsed(intervalLength(text)));
+    }
+
     /** Fractions of months go to the days, and those of days to the time. */
     private static String ofFractions(double months, double days, double micros) {
         NumberKernels.require(

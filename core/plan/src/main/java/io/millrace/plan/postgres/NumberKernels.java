@@ -348,4 +348,12 @@ public final class NumberKernels {
     public static long peer(long value) {
         return value;
     }
+
+    public static BigDecimal factorial(long number) {
+        require(number >= 0, "factorial of a negative number is undefined");
+        if (number > 33) {
+            throw new ArithmeticException("numeric overflow: the factorial of " + number + " has more than 38 digits");
+        }
+        return number == 0 ? BigDecimal.ONE : factorial(number - 1).multiply(BigDecimal.valueOf(number));
+    }
 }

@@ -48,6 +48,8 @@ final class Aggregates {
             "bool_and",
             "bool_or",
             "every",
+            "bit_and",
+            "bit_or",
             "array_agg",
             "json_agg",
             "jsonb_agg",
@@ -161,6 +163,7 @@ final class Aggregates {
             case "bool_and", "every", "bool_or" ->
                 skipping(
                         name.equals("bool_or") ? "MAX" : "MIN", Type.BOOL, casts.implicit(arguments.get(0), Kind.BOOL));
+            case "bit_and", "bit_or" -> value.kind().isInteger() ? bits(value, name.equals("bit_and")) : null;
             case "variance", "var_samp", "var_pop", "stddev", "stddev_samp", "stddev_pop" -> spread(name, value);
             default -> collects(name) ? collected(name, value, arguments) : ofPairs(name, arguments);
         };
@@ -254,6 +257,11 @@ final class Aggregates {
                                 sumOfPart(value, 2));
             default -> null;
         };
+    }
+
+    private Value bits(Value value, boolean isAnd) {
+        Value values = placed(unplaced("ARRAY_AGG", value.type().array(), passing(value)), modifiers.over() == null);
+        return kernel("joinedBits", Type.of(value.kind()), values, Literals.bool(isAnd));
     }
 
     private Value sumOfPart(Value interval, int part) {

@@ -136,6 +136,7 @@ final class Binding {
                 inputs != null);
         this.operators = new Operators(casts, inputs != null);
         this.generic = new GenericFunctions(casts, operators);
+        casts.useClock(() -> inputs == null ? Functions.call(casts, "now", List.of()) : inputs.now(this));
     }
 
     /** Binds a clause that becomes nodes of the plan. */

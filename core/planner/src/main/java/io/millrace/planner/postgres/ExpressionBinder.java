@@ -269,17 +269,6 @@ final class ExpressionBinder {
         return binding.operators.quantified(test.symbol(), test.isAll(), left, bind(test.right()));
     }
 
-    /** PostgreSQL 9 stored {@code CURRENT_DATE} and its relatives as {@code 'now'::text::date}, and views keep that through upgrades. */
-    private boolean isClockAsText(Expr.Cast cast) {
-        return cast.value() instanceof Expr.Cast text
-                && text.value() instanceof Expr.Literal word
-                && word.isString()
-                && word.text().equals("now")
-                && casts.type(text.type()).kind() == Kind.TEXT
-                && List.of(Kind.DATE, Kind.TIMESTAMP, Kind.TIMESTAMPTZ)
-                        .contains(casts.type(cast.type()).kind());
-    }
-
     private Value cast(Expr.Cast cast) {
         if (cast.value() instanceof Expr.Operator array
                 && array.symbol().equals("array")
@@ -294,12 +283,7 @@ final class ExpressionBinder {
         } else if (rows().isRow(cast.value()) && casts.type(cast.type()).kind() == Kind.TEXT) {
             return casts.explicit(rows().text(cast.value()), cast.type());
         }
-        Value value = casts.explicit(
-                bind(
-                        isClockAsText(cast)
-                                ? new Expr.Call(cast.at(), "now", List.of(), Expr.Modifiers.NONE)
-                                : cast.value()),
-                cast.type());
+        Value value = casts.explicit(bind(cast.value()), cast.type());
         for (TypeDefinition.Domain domain : binding.catalog.types().domains(cast.type())) {
             value = checked(value, domain);
         }

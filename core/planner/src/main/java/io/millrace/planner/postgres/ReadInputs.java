@@ -173,7 +173,7 @@ final class ReadInputs {
         return BuiltIns.of(operator, Type.TEXT, true, concat(List.of(Literals.text(function)), texts));
     }
 
-    private Value now(Binding binding) {
+    Value now(Binding binding) {
         return isGeneric
                 ? binding.casts.to(sessionCall(BoundRead.SESSION_VALUE, "now", List.of()), Kind.TIMESTAMPTZ)
                 : Literals.of(

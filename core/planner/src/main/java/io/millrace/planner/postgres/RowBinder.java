@@ -99,6 +99,7 @@ public record RowBinder(UserTypes types, Map<String, Statement.CreateFunction> f
         Inputs(Binding binding, Formula formula) {
             this.binding = binding;
             this.generated = formula.generated;
+            binding.casts.useClock(() -> now(new Expr.Call(formula.expr.at(), "now", List.of(), Expr.Modifiers.NONE)));
             Map<String, List<Field>> rows = new LinkedHashMap<>();
             for (Input input : formula.inputs) {
                 InputReference reference = add(input.type == null ? Type.TEXT.flink() : input.type.copy(true));

@@ -3,9 +3,11 @@ package io.millrace.planner.postgres;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Collations;
 import io.millrace.planner.postgres.value.Functions;
+import io.millrace.planner.postgres.value.GenericFunctions;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Matrices;
@@ -22,6 +24,7 @@ import java.util.stream.Stream;
 
 /** The functions that return rows. Each is an array, which the query unnests. */
 final class SetFunctions {
+    private static final String SUBSCRIPTS = "generate_subscripts";
     private static final List<Overload> OVERLOADS = overloads();
 
     private SetFunctions() {}
@@ -66,12 +69,13 @@ final class SetFunctions {
     }
 
     static Set<String> names() {
-        return Stream.concat(Stream.of("unnest"), OVERLOADS.stream().map(Overload::name))
+        return Stream.concat(Stream.of("unnest", SUBSCRIPTS), OVERLOADS.stream().map(Overload::name))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     static boolean has(String name) {
         return name.equals("unnest")
+                || name.equals(SUBSCRIPTS)
                 || OVERLOADS.stream().anyMatch(overload -> overload.name().equals(name));
     }
 
@@ -90,6 +94,9 @@ final class SetFunctions {
     /** The array of a call's rows. */
     static Value array(Casts casts, String name, List<Value> arguments) {
         Functions.requireCaseSensitive(name, arguments);
+        if (name.equals(SUBSCRIPTS) && (arguments.size() == 2 || arguments.size() == 3)) {
+            return subscripts(casts, arguments);
+        }
 
         List<Overload> overloads = OVERLOADS.stream()
                 .filter(overload -> overload.name().equals(name))
@@ -99,6 +106,21 @@ final class SetFunctions {
                 : Overload.call(overloads, casts, arguments)
                         .map(rows -> Collations.derived(rows, arguments))
                         .orElseThrow(() -> Functions.noSuchForm(name, arguments, overloads));
+    }
+
+    private static Value subscripts(Casts casts, List<Value> arguments) {
+        Value last =
+                new GenericFunctions(casts, new Operators(casts, false)).call("array_upper", arguments.subList(0, 2));
+        Value one = Literals.integer(1);
+        Value ascending = kernel("integerSeries", Type.INT4.array(), one, last, one);
+        if (arguments.size() == 2) {
+            return ascending;
+        }
+        Value isReversed = casts.implicit(arguments.get(2), Kind.BOOL);
+        return BuiltIns.choice(
+                isReversed,
+                kernel("integerSeries", Type.INT4.array(), last, one, Literals.integer(-1)),
+                BuiltIns.onlyIf(BuiltIns.test("IS FALSE", isReversed), ascending));
     }
 
     /**

@@ -154,6 +154,9 @@ class PostgresClockTest {
         return query.replace("is_due(timestamp)", "timestamp < now()")
                 .replaceAll("\\bage\\((?!now\\(\\),|localtimestamp,|\\w+, )", "age(current_date, ")
                 .replace("'now'::text", "now()")
+                .replace("'today'", "current_date")
+                .replace("'tomorrow'", "(current_date + 1)")
+                .replace("'now'", "now()")
                 .replace("now()", now)
                 .replace("localtimestamp", "(" + now + "::timestamp)")
                 .replace("current_date", "(" + now + "::date)");

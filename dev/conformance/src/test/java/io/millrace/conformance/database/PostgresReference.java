@@ -54,7 +54,8 @@ final class PostgresReference implements AutoCloseable {
         String[] settings = {"jit=off", "client_min_messages=error"};
         server = locale.isEmpty() ? PostgresServer.start(settings) : PostgresServer.startWithIcu(locale, settings);
         textCollation = locale.isEmpty() ? " COLLATE \"C.utf8\"" : "";
-        server.execute(FUNCTIONS + "; CREATE EXTENSION citext; " + String.join("; ", PostgresTables.TYPES));
+        server.execute(FUNCTIONS + "; CREATE EXTENSION citext; CREATE EXTENSION pgcrypto; "
+                + String.join("; ", PostgresTables.TYPES));
     }
 
     /** Replaces the functions of {@link PostgresTables#FUNCTIONS}, whose tables must exist. */

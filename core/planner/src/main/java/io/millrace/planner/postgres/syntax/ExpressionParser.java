@@ -83,8 +83,8 @@ final class ExpressionParser {
                             && number.text().matches("[\\d.].*")
                     ? new Expr.Literal(in.since(first.at()), "-" + number.text(), false)
                     : operator(first.at(), first.text(), value);
-        } else if (Lexer.isOperator(first) && level() == Level.OTHER) {
-            return operator(first.at(), in.take().text(), expression(Level.SUM));
+        } else if (level() == Level.OTHER) {
+            return operator(first.at(), symbol(), expression(Level.SUM));
         }
         return operands.operand();
     }
@@ -107,6 +107,12 @@ final class ExpressionParser {
             case "^" -> Level.POWER;
             case "at" -> in.is("at", "time", "zone") ? Level.AT_TIME_ZONE : null;
             case "collate" -> Level.COLLATE;
+            case "operator" ->
+                in.peek(1).is("(")
+                                && (Lexer.isOperator(in.peek(2))
+                                        || (in.peek(3).is(".") && Lexer.isOperator(in.peek(4))))
+                        ? Level.OTHER
+                        : null;
             default -> Lexer.isOperator(token) ? Level.OTHER : null;
         };
     }
@@ -121,8 +127,7 @@ final class ExpressionParser {
         } else if (in.accept("at", "time", "zone")) {
             return call(left.at(), "timezone", expression(level.next()), left);
         }
-        String written = in.take().text();
-        String symbol = written.equals("!=") ? "<>" : written;
+        String symbol = symbol();
         if (isQuantifier()) {
             return quantified(left, symbol);
         }
@@ -132,6 +137,20 @@ final class ExpressionParser {
             children.add(expression(level.next()));
         }
         return new Expr.Operator(in.since(left.at()), symbol, children);
+    }
+
+    /** Takes an operator, which may have a schema: {@code OPERATOR(pg_catalog.+)}. */
+    private String symbol() {
+        if (in.accept("operator", "(")) {
+            if (!in.accept("pg_catalog", ".") && !in.accept("public", ".") && !Lexer.isOperator(in.peek())) {
+                throw in.unexpected("pg_catalog");
+            }
+            String symbol = symbol();
+            in.expect(")");
+            return symbol;
+        }
+        String written = in.take().text();
+        return written.equals("!=") ? "<>" : written;
     }
 
     private Expr collated(Expr value) {

@@ -123,10 +123,16 @@ final class OperandParser {
     }
 
     private Expr listUntil(String close, String symbol, Span start) {
-        in.refuse("[", "An array of several dimensions", null);
-        List<Expr> elements = in.is(close) ? List.of() : in.list(expressions::expression);
+        boolean hasRows = symbol.equals("array") && in.is("[");
+        List<Expr> elements = in.is(close) ? List.of() : in.list(hasRows ? this::innerArray : expressions::expression);
         in.expect(close);
         return new Expr.Operator(in.since(start), symbol, elements);
+    }
+
+    private Expr innerArray() {
+        Span start = in.peek().at();
+        in.expect("[");
+        return in.nested(() -> listUntil("]", "array", start));
     }
 
     private Expr parenthesized() {
@@ -240,7 +246,7 @@ final class OperandParser {
         String name = isPlain ? path.get(1) : String.join(".", path);
         in.expect("(");
         Expr.Call special = switch (name) {
-            case "extract" -> extract(start);
+            case "extract" -> in.peek(1).is("::") || in.peek(1).is(",") ? null : extract(start);
             case "position" -> position(start);
             case "trim" -> trim(start);
             case "substring" -> withKeywords(start, name, "from", "for");

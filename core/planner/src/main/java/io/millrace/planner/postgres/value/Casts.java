@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
@@ -26,6 +27,7 @@ public final class Casts {
 
     private static final int REAL_DIGITS = 6;
     private static final int MONEY_DIGITS = 19;
+    private static final Map<String, Integer> DAYS_FROM_TODAY = Map.of("yesterday", -1, "today", 0, "tomorrow", 1);
 
     private final Value zone;
     private final boolean isZoneFixed;
@@ -36,6 +38,7 @@ public final class Casts {
     private final NumericScales scales;
     private final boolean isRead;
     private final Map<Integer, Type> parameterTypes = new HashMap<>();
+    private @Nullable Supplier<Value> clock;
 
     public Casts(ZoneId zone, UserTypes types) {
         this(zone, types, new NumericScales(), true);
@@ -60,6 +63,11 @@ public final class Casts {
                         Math.abs(minutes) / 60,
                         Math.abs(minutes) % 60);
         this.zone = Literals.text(isZoneFixed ? fixed : zone.getId());
+    }
+
+    /** Gives the literals {@code 'now'}, {@code 'today'}, {@code 'tomorrow'} and {@code 'yesterday'} their time. Without one, they are invalid. */
+    public void useClock(Supplier<Value> now) {
+        clock = now;
     }
 
     /** The zone as kernels take it for a type: empty unless that depends on it. */
@@ -356,7 +364,20 @@ public final class Casts {
 
     private Value parsed(Value text, Type type) {
         Kind kind = type.kind();
-        if (kind == Kind.TEXT) {
+        String word = text.value() instanceof String given && (kind.isDateOrTimestamp() || kind == Kind.TIME)
+                ? given.strip().toLowerCase(Locale.ROOT)
+                : "";
+        if (clock != null && word.equals("now")) {
+            return to(clock.get(), kind);
+        } else if (clock != null && kind != Kind.TIME && DAYS_FROM_TODAY.containsKey(word)) {
+            return to(
+                    kernel(
+                            "dateAdd",
+                            Type.DATE,
+                            to(clock.get(), Kind.DATE),
+                            Literals.of((long) DAYS_FROM_TODAY.get(word), Type.INT8)),
+                    kind);
+        } else if (kind == Kind.TEXT) {
             return text;
         } else if (type.equals(Type.MONEY)) {
             return kernel("textToMoney", type, text);

@@ -51,6 +51,14 @@ public final class Functions {
             acos(float8) float8
             atan(float8) float8
             atan2(float8, float8) float8
+            sind(float8) float8
+            cosd(float8) float8
+            tand(float8) float8
+            cotd(float8) float8
+            asind(float8) float8
+            acosd(float8) float8
+            atand(float8) float8
+            atan2d(float8, float8) float8
             width_bucket(float8, float8, float8, int4) int4 = floatBucket
             width_bucket(numeric, numeric, numeric, int4) int4 = numericBucket
             width_bucket(float8, float8[]) int4 = arrayBucket
@@ -110,6 +118,7 @@ public final class Functions {
             md5(bytea) text
             sha256(bytea) bytea = digest($0, 'SHA-256')
             sha512(bytea) bytea = digest($0, 'SHA-512')
+            hmac(bytea, bytea, text) bytea = hmac(?0, $1, $2)
             encode(bytea, text) text = encode(?0, $1)
             decode(text, text) bytea = decode(?0, $1)
             convert_to(text, text) bytea = convertTo(?0, $1)
@@ -118,6 +127,9 @@ public final class Functions {
 
     private static final String TIME = """
             -(interval) interval = intervalNegate
+            justify_days(interval) interval
+            justify_hours(interval) interval
+            justify_interval(interval) interval
             age(timestamp, timestamp) interval
             isfinite(timestamp) bool = timestampIsFinite
             isfinite(timestamptz) bool = timestampIsFinite
@@ -227,6 +239,7 @@ public final class Functions {
     private static void addNumbers() {
         add("width_bucket(numeric, numeric[])", (casts, a) -> kernel("arrayBucket", Type.INT4, a.get(0), a.get(1)));
         add("width_bucket(int4, int4[])", (casts, a) -> kernel("arrayBucket", Type.INT4, a.get(0), a.get(1)));
+        add("factorial(int8)", (casts, a) -> kernel("factorial", Type.numeric(Type.MAX_DIGITS, 0), a.get(0)));
         add("pi()", (casts, a) -> Literals.of(Math.PI, Type.FLOAT8));
         add("abs(numeric)", (casts, a) -> kernel("numericAbs", a.get(0).type(), a.get(0)));
         add("trim_scale(numeric)", (casts, a) -> casts.scales().trimmed(a.get(0)));
@@ -291,6 +304,16 @@ public final class Functions {
                     (casts, a) ->
                             Arithmetic.binary(casts, "*", call(casts, "octet_length", a), Literals.integer(Byte.SIZE)));
         }
+        add(
+                "hmac(text, text, text)",
+                (casts, a) -> call(casts, "hmac", List.of(utf8(a.get(0)), utf8(a.get(1)), a.get(2))));
+        add("hashtext(text)", (casts, a) -> {
+            if (a.get(0).type().hasSpellings()) {
+                throw Invalid.unsupported(
+                        "hashtext with a nondeterministic collation", "Write COLLATE \"C\" after its argument.");
+            }
+            return kernel("hashBytes", Type.INT4, utf8(a.get(0)));
+        });
         add("md5(text)", (casts, a) -> kernel("md5", Type.TEXT, utf8(a.get(0))));
         add(
                 "overlay(text, text, int4)",

@@ -114,6 +114,18 @@ public final class GenericFunctions {
             List<Value> both = operators.elementAndArray(a.get(1), a.get(0), false);
             return kernel("arrayPosition", Type.INT4, both.get(1), both.get(0));
         });
+        add("array_positions", 2, 2, a -> positions(a.get(0), a.get(1)));
+        add("array_replace", 3, 3, a -> {
+            Value array = Operators.array(
+                    casts.unified(List.of(a.get(0), single(a.get(1), a.get(0)), single(a.get(2), a.get(0))))
+                            .get(0));
+            return kernel(
+                    "arrayWith",
+                    array.type(),
+                    array,
+                    positions(array, a.get(1)),
+                    casts.exactly(a.get(2), array.type().element()));
+        });
         add("array_to_string", 2, 3, a -> {
             Type element = Operators.array(a.get(0)).type().element();
             casts.requireText(a.get(0));
@@ -127,6 +139,11 @@ public final class GenericFunctions {
                     Literals.text(element.code()),
                     casts.zoneFor(element));
         });
+    }
+
+    private Value positions(Value array, Value sought) {
+        List<Value> both = operators.elementAndArray(sought, array, false);
+        return kernel("arrayPositions", Type.INT4.array(), both.get(1), both.get(0));
     }
 
     private Value extent(String name, List<Value> arguments) {

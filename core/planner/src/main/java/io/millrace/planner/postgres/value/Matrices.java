@@ -41,6 +41,14 @@ public final class Matrices {
     }
 
     static Value of(List<Value> rows) {
+        if (rows.stream()
+                        .filter(row -> row.origin() == Value.Origin.ELEMENTS)
+                        .map(row -> row.parts().size())
+                        .distinct()
+                        .count()
+                > 1) {
+            throw new Invalid("The rows of an array must have the same length", null);
+        }
         return BuiltIns.of("ARRAY", typeOf(rows.get(0).type()), false, map(rows, Matrices::row));
     }
 

@@ -1,10 +1,13 @@
 package io.millrace.planner.postgres.value;
 
+import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.planner.postgres.value.Value.kernel;
+import static java.util.Objects.requireNonNull;
 
 import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.postgres.Interval;
 import io.millrace.plan.postgres.TimeUnits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,7 @@ public final class TimeOperators {
         Kind b = right.kind();
         boolean isSum = symbol.equals("+");
         if ((isSum && b.isDateOrTimestamp() && !a.isDateOrTimestamp())
+                || (isSum && b == Kind.TIME && a.convertsTo(Kind.INTERVAL))
                 || (symbol.equals("*") && b == Kind.INTERVAL && a != b)) {
             return binary(casts, symbol, /* left= */ right, /* right= */ left);
         } else if (symbol.equals("*") || symbol.equals("/")) {
@@ -38,6 +42,18 @@ public final class TimeOperators {
             return kernel("dateAdd", Type.DATE, left, isSum ? days : Arithmetic.negated(casts, days));
         } else if (a == Kind.DATE && b == Kind.TIME && isSum) {
             return kernel("dateAndTime", Type.timestamp(Kind.TIMESTAMP, 3), left, right);
+        } else if (!isSum && a.convertsTo(Kind.TIME) && b.convertsTo(Kind.TIME)) {
+            return kernel(
+                    "elapsed",
+                    Type.INTERVAL,
+                    kernel(
+                            "microsBetween",
+                            Type.INT8,
+                            onSomeDay(casts.to(left, Kind.TIME)),
+                            onSomeDay(casts.to(right, Kind.TIME))));
+        } else if (a == Kind.TIME && b.convertsTo(Kind.INTERVAL)) {
+            return casts.to(
+                    requireNonNull(binary(casts, symbol, onSomeDay(left), casts.to(right, Kind.INTERVAL))), Kind.TIME);
         } else if (!isSum && a.convertsTo(Kind.TIMESTAMPTZ) && b.convertsTo(Kind.TIMESTAMPTZ)) {
             return difference(casts.ofOneKind(List.of(left, right)));
         } else if (!(a.isDateOrTimestamp() || a.convertsTo(Kind.INTERVAL))
@@ -159,7 +175,7 @@ public final class TimeOperators {
 
     static Value extract(Casts casts, Value name, Value source) {
         if (!(name.value() instanceof String spelling)) {
-            throw Invalid.unsupported("A field that is not a constant", "Choose between constants with CASE.");
+            return extractVariable(casts, name, source);
         }
         String field = TimeUnits.canonical(spelling);
         Kind kind = source.kind();
@@ -182,6 +198,30 @@ public final class TimeOperators {
         int scale = field.equals("second") ? 6 : field.equals("millisecond") ? 3 : 0;
         Value count = field(casts, scale > 0 ? "microsecond" : field, value);
         return kernel("scaled", Type.numeric(kind == Kind.INTERVAL ? 12 : 8, scale), count, Literals.integer(scale));
+    }
+
+    private static Value extractVariable(Casts casts, Value name, Value source) {
+        if (source.kind() == Kind.DATE || source.kind() == Kind.TIME) {
+            throw Invalid.unsupported(
+                    "A field of a " + source.type() + " that is not a constant", "Choose between constants with CASE.");
+        }
+        Value unit = kernel("timeUnit", Type.TEXT, name);
+        List<String> special = source.kind() == Kind.TIMESTAMPTZ
+                ? List.of("epoch", "second", "millisecond", "timezone")
+                : List.of("epoch", "second", "millisecond");
+        List<Value> results = new ArrayList<>(map(special, field -> extract(casts, Literals.text(field), source)));
+        results.add(casts.to(
+                source.kind() == Kind.INTERVAL
+                        ? kernel("intervalField", Type.INT8, unit, source)
+                        : kernel("timestampField", Type.INT8, unit, casts.to(source, Kind.TIMESTAMP)),
+                Kind.NUMERIC));
+        List<Value> unified = casts.unified(results);
+        Value result = unified.get(special.size());
+        for (int i = 0; i < special.size(); i++) {
+            result = BuiltIns.choice(
+                    BuiltIns.strict("=", Type.BOOL, unit, Literals.text(special.get(i))), unified.get(i), result);
+        }
+        return result;
     }
 
     /** A timestamp at a time of day, with all its digits. */
