@@ -217,6 +217,33 @@ class TestStepsTest {
     }
 
     @Test
+    void valuesCanBeExpressionsOfTheClockAndRowsCanComeFromAQuery() throws IOException {
+        project.with("recent.sql", """
+                SET 'table.sql-dialect' = 'postgres';
+                CREATE FUNCTION twice(n int) RETURNS int RETURN 2 * n;
+                CREATE TABLE t (id int PRIMARY KEY, at timestamptz, tags text[], ok boolean, day date) WITH (connector = 'upsert-kafka');
+                CREATE MATERIALIZED VIEW late AS SELECT * FROM t WHERE age(now(), at) > interval '5 min';
+                """);
+
+        project.with("millrace.yaml", "dialect: postgres\ntime-zone: Europe/Oslo\n");
+        assertPasses("""
+                TEST 'late';
+                ADVANCE CLOCK TO '2025-01-01 08:00:00';
+                INSERT INTO t (id, at) VALUES (1, now() - interval '2 minutes');
+                INSERT INTO t SELECT twice(n), now() - n * interval '2 min', ARRAY['t' || n, NULL], n > 2, 'yesterday'::date FROM generate_series(2, 3) n;
+                EXPECT late VALUES (6, '2025-01-01 07:54:00', ARRAY['t3', NULL], TRUE, '2024-12-31');
+                ADVANCE CLOCK TO now() + interval '4 min';
+                UPDATE t SET at = now(), ok = 1 > 2 WHERE id = 2 + 2;
+                DELETE FROM t WHERE id = twice(3) AND ok = TRUE;
+                EXPECT late (id, at) VALUES (1, now() - interval '6 minutes');
+                """);
+        assertThat(project.test("TEST 'a'; INSERT INTO t SELECT * FROM t; EXPECT late EMPTY;\n"
+                                + "TEST 'b'; INSERT INTO t (id) VALUES (1 / 0); EXPECT late EMPTY;")
+                        .out())
+                .contains("t.sql:1:25", "cannot read tables", "t.sql:2:38", "division by zero");
+    }
+
+    @Test
     void eachSourceHasItsOwnWatermarkEvenWhenItIsIdle() throws IOException {
         project.with("union.sql", """
                 SET 'table.exec.source.idle-timeout' = '1 min';

@@ -137,7 +137,7 @@ final class GivenRows {
             throw step.place()
                     .error(
                             "This statement matches no row of '" + step.table().text() + "'",
-                            "It sees the rows that this test has inserted with VALUES.");
+                            "It sees the rows that this test has inserted with VALUES or SELECT.");
         }
         return selected;
     }

@@ -7,6 +7,7 @@ import io.millrace.app.sqltest.syntax.TestCase;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.serve.table.PolicyReader;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -15,7 +16,6 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.LocalZonedTimestampType;
@@ -25,6 +25,7 @@ import org.apache.flink.table.types.logical.LogicalType;
 final class TestBinder {
     private static final LogicalType CLOCK = new LocalZonedTimestampType(3);
 
+    private final TestProject project;
     private final TestCase test;
     private final IdentityHashMap<Step, PolicyReader> readerAt;
     private final TestScope scope;
@@ -37,6 +38,7 @@ final class TestBinder {
     private long clockMillis;
 
     TestBinder(TestProject project, TestCase test) {
+        this.project = project;
         this.test = test;
         this.readerAt = TestReaders.of(test.steps());
         this.scope = new TestScope(project, test, readerAt.keySet());
@@ -67,24 +69,26 @@ final class TestBinder {
 
     private Action action(Step step) {
         if (step instanceof Step.Write write) {
-            return write(write);
+            return write(computed().of(write));
         } else if (step instanceof Step.AdvanceWatermark advance) {
             return advanceWatermark(advance);
         } else if (step instanceof Step.AdvanceClockTo advance) {
-            return advanceClock(
-                    step,
-                    millis(
-                            advance.time(),
-                            CLOCK,
-                            pipelines.isEmpty()
-                                    ? ZoneOffset.UTC
-                                    : pipelines.get(0).tables().zone()));
+            return advanceClock(step, millis(advance.time(), CLOCK, zone()));
         } else if (step instanceof Step.AdvanceClockBy advance) {
             return advanceClock(step, clockMillis + advance.interval().toMillis());
         } else if (step instanceof Step.ExpectRows expect) {
             return new Action.Observe(rows(expect));
         }
         return new Action.Observe(new Check.DeadLetters((Step.ExpectDeadLetters) step));
+    }
+
+    private ZoneId zone() {
+        return pipelines.isEmpty() ? ZoneOffset.UTC : pipelines.get(0).tables().zone();
+    }
+
+    private ComputedValues computed() {
+        return new ComputedValues(
+                project::definitions, Instant.ofEpochMilli(clockMillis).atZone(zone()));
     }
 
     private List<InputTable> readers(Name table) {
@@ -169,8 +173,11 @@ final class TestBinder {
         return new Action.AdvanceClock(step, millis);
     }
 
-    private static long millis(Literal time, LogicalType type, ZoneId zone) {
-        return ((TimestampData) Objects.requireNonNull(LiteralValues.convert(time, type, zone))).getMillisecond();
+    private long millis(Literal time, LogicalType type, ZoneId zone) {
+        if (LiteralValues.convert(computed().of(time), type, zone) instanceof TimestampData timestamp) {
+            return timestamp.getMillisecond();
+        }
+        throw time.place().error("This time is NULL", null);
     }
 
     private Check rows(Step.ExpectRows step) {
@@ -201,7 +208,7 @@ final class TestBinder {
                         : step.isDenied()
                                 ? Check.Rows.DENIED
                                 : rows.stream()
-                                        .map(row -> line(row, step.ofChanges(), table, columns))
+                                        .map(row -> line(computed().of(row), step.ofChanges(), table, columns))
                                         .toList());
     }
 

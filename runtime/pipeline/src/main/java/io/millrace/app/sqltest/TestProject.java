@@ -3,6 +3,7 @@ package io.millrace.app.sqltest;
 import io.millrace.app.check.OfflineProject;
 import io.millrace.app.sqltest.syntax.TestCase;
 import io.millrace.dataflow.Connectors;
+import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.SqlError;
 import java.util.ArrayList;
@@ -41,6 +42,10 @@ public final class TestProject {
 
     List<PipelineTables> pipelines() {
         return pipelines;
+    }
+
+    ReadDefinitions definitions() {
+        return project.readPolicies().definitions();
     }
 
     ServedRules rules() {

@@ -24,6 +24,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.VarCharType;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +37,8 @@ public final class DirectPlan {
     private final int[] result;
     private final List<LogicalType> types;
 
-    private DirectPlan(BoundRead query, LogicalNode rows, ReadTables tables) {
-        this.shared = new StepCompiler.Shared(tables);
+    private DirectPlan(BoundRead query, LogicalNode rows, StepCompiler.Shared shared) {
+        this.shared = shared;
         StepCompiler compiler = new StepCompiler(shared);
         this.root = compiler.compile(
                 isSorted(rows, query.order())
@@ -54,7 +56,7 @@ public final class DirectPlan {
     /** Null if only DuckDB can run it. */
     static @Nullable DirectPlan of(BoundRead query, LogicalNode rows, ReadTables tables) {
         try {
-            DirectPlan plan = new DirectPlan(query, rows, tables);
+            DirectPlan plan = new DirectPlan(query, rows, new StepCompiler.Shared(tables));
             // An input that runs twice must give the same rows, and a run that DuckDB repeats must have had no effect.
             return (plan.shared.isVolatile && plan.shared.repeatsInputs)
                             || (plan.shared.changesSession && !isOneRow(rows) && DuckDbLibrary.IS_INSTALLED)
@@ -63,6 +65,18 @@ public final class DirectPlan {
         } catch (NotDirectException e) {
             return null;
         }
+    }
+
+    /** Runs a query without tables. Since DuckDB is no alternative, it also computes a series. */
+    static List<@Nullable Object[]> constants(BoundRead query, LogicalNode rows, ReadEnvironment environment) {
+        StepCompiler.Shared shared = new StepCompiler.Shared(ReadTables.of(Map.of(), table -> Optional.empty()));
+        shared.terms.allowSeries();
+        DirectPlan plan = new DirectPlan(query, rows, shared);
+        List<@Nullable Object[]> result = new ArrayList<>();
+        if (!plan.execute(plan.start(environment), result)) {
+            throw new NotDirectException("its size");
+        }
+        return result;
     }
 
     private static boolean isOneRow(LogicalNode rows) {

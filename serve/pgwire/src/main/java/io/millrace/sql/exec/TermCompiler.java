@@ -51,6 +51,7 @@ final class TermCompiler {
 
     private final long maxValueBytes;
     private int registers;
+    private boolean allowsSeries;
 
     /** For a direct plan. Large values are left to DuckDB, which accounts for their memory. */
     TermCompiler() {
@@ -60,6 +61,10 @@ final class TermCompiler {
     private TermCompiler(int reserved, long maxValueBytes) {
         this.registers = reserved;
         this.maxValueBytes = maxValueBytes;
+    }
+
+    void allowSeries() {
+        allowsSeries = true;
     }
 
     /**
@@ -191,7 +196,7 @@ final class TermCompiler {
 
     @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of an array are nullable
     private Term kernel(Kernel kernel, Call call) {
-        if (kernel.method().getName().equals("integerSeries")) {
+        if (!allowsSeries && kernel.method().getName().equals("integerSeries")) {
             throw new NotDirectException("a series of any length");
         }
         List<Term> operands = map(call.operands(), this::compile);

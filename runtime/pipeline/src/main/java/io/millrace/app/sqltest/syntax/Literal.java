@@ -18,10 +18,12 @@ public record Literal(Kind kind, String text, List<Literal> elements, Place plac
         BYTES,
         ARRAY,
         MAP,
-        ROW
+        ROW,
+        /** Its text is SQL, which has to be computed first. */
+        EXPRESSION
     }
 
-    static Literal scalar(Kind kind, String text, Place place) {
+    public static Literal scalar(Kind kind, String text, Place place) {
         return new Literal(kind, text, List.of(), place);
     }
 }

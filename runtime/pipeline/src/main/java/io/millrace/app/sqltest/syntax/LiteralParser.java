@@ -1,23 +1,43 @@
 package io.millrace.app.sqltest.syntax;
 
 import io.millrace.app.sqltest.syntax.Literal.Kind;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlToken;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Parses literals. Tests have no expressions, so their rows never go through the planner. */
+/** Parses literals, which never go through the planner. */
 final class LiteralParser {
     private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,3})?");
     private static final Pattern HEXADECIMAL = Pattern.compile("\\p{XDigit}*");
     private static final String HINT = "A test takes literals, such as 42, 'text', NULL, '2025-01-31 08:00:00' and"
-            + " ARRAY[1, 2]. It evaluates no expressions.";
+            + " ARRAY[1, 2]. In PostgreSQL's dialect, a whole value can also be an expression.";
 
     private static final Set<String> TYPE_WORDS = Set.of("with", "without", "time", "zone", "varying", "precision");
     private static final List<String> TYPES =
             List.of("TIMESTAMP", "DATE", "TIME", "TIMESTAMPTZ", "INTERVAL", "JSON", "JSONB", "UUID", "INET");
 
     private LiteralParser() {}
+
+    /** @param ends what can follow an expression */
+    static Literal orExpression(Tokens tokens, String... ends) {
+        Place place = tokens.place();
+        int start = tokens.position();
+        if (place.statement().dialect() != SqlDialect.POSTGRES || tokens.isAtEnd() || tokens.isAny(ends)) {
+            return parse(tokens);
+        }
+        try {
+            Literal literal = parse(tokens);
+            if (tokens.isAtEnd() || tokens.isAny(ends)) {
+                return literal;
+            }
+        } catch (SqlError e) {
+            // The parser of expressions says what is wrong.
+        }
+        return Literal.scalar(Kind.EXPRESSION, tokens.textFrom(start, ends), place);
+    }
 
     /** A cast is accepted as psql and dumps write it. The column decides the type. */
     static Literal parse(Tokens tokens) {

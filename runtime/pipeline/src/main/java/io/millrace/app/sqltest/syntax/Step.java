@@ -33,6 +33,9 @@ public sealed interface Step {
     /** {@code INSERT INTO table [(columns)] VALUES rows}. */
     record Insert(Place place, Name table, List<Name> columns, List<Row> rows) implements Write {}
 
+    /** {@code INSERT INTO table [(columns)] SELECT …}. */
+    record InsertSelect(Place place, Name table, List<Name> columns, Literal query) implements Write {}
+
     /** {@code INSERT INTO table EVENTS events}. */
     record InsertEvents(Place place, Name table, List<Event> events) implements Write {}
 

@@ -99,7 +99,14 @@ final class StepParser {
             return new Step.InsertEvents(start, table, tokens.list(",", this::event));
         }
         List<Name> columns = columns();
-        if (!tokens.accept("VALUES")) {
+        if (tokens.isAny("SELECT", "WITH") && start.statement().dialect() == SqlDialect.POSTGRES) {
+            Place query = tokens.place();
+            return new Step.InsertSelect(
+                    start,
+                    table,
+                    columns,
+                    Literal.scalar(Literal.Kind.EXPRESSION, tokens.textFrom(tokens.position()), query));
+        } else if (!tokens.accept("VALUES")) {
             throw tokens.expected(columns.isEmpty() ? "VALUES or EVENTS" : "VALUES", null);
         }
         return new Step.Insert(start, table, columns, tokens.list(",", () -> row(false)));
@@ -126,7 +133,7 @@ final class StepParser {
                     "+ or -", "Write +(...) for a row that was added, and -(...) for one that was removed.");
         }
         tokens.require("(");
-        List<Literal> values = tokens.list(",", () -> LiteralParser.parse(tokens));
+        List<Literal> values = tokens.list(",", () -> LiteralParser.orExpression(tokens, ",", ")"));
         tokens.require(")");
         return new Step.Row(isRemoved, values, place);
     }
@@ -134,7 +141,7 @@ final class StepParser {
     private Step.Pair assignment() {
         Name column = tokens.name("the name of a column");
         tokens.require("=");
-        return new Step.Pair(column, LiteralParser.parse(tokens));
+        return new Step.Pair(column, LiteralParser.orExpression(tokens, ",", "WHERE"));
     }
 
     private List<Step.Pair> conditions() {
@@ -148,7 +155,7 @@ final class StepParser {
         } else if (!tokens.accept("=")) {
             throw tokens.expected("= or IS NULL", "A test selects rows by equality, joined with AND.");
         }
-        Literal value = LiteralParser.parse(tokens);
+        Literal value = LiteralParser.orExpression(tokens, "AND", "OR");
         if (value.kind() == Literal.Kind.NULL) {
             throw value.place().error("No value equals NULL", "Write IS NULL.");
         }
@@ -195,8 +202,8 @@ final class StepParser {
     }
 
     private Literal time() {
-        Literal time = LiteralParser.parse(tokens);
-        if (time.kind() != Literal.Kind.STRING) {
+        Literal time = LiteralParser.orExpression(tokens);
+        if (time.kind() != Literal.Kind.STRING && time.kind() != Literal.Kind.EXPRESSION) {
             throw time.place().error("This is not a timestamp", "Write it like '2025-01-31 08:00:00'.");
         }
         return time;

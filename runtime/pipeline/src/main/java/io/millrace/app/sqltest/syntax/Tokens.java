@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A cursor over the tokens of a statement. */
@@ -79,6 +80,29 @@ final class Tokens {
         Place place = next();
         String first = place.token().value();
         return new Name(accept(".") ? SearchPath.qualified(first, name(what).text()) : first, place);
+    }
+
+    int position() {
+        return at;
+    }
+
+    /** Returns to an earlier token, and takes all up to the first of these words or symbols outside of brackets. */
+    String textFrom(int position, String... ends) {
+        at = position;
+        for (int depth = 0; !isAtEnd() && (depth > 0 || !isAny(ends)); at++) {
+            depth += isAny("(", "[") ? 1 : isAny(")", "]") ? -1 : 0;
+        }
+        return at == position
+                ? ""
+                : statement
+                        .source()
+                        .text()
+                        .substring(
+                                tokens.get(position).start(), tokens.get(at - 1).end());
+    }
+
+    boolean isAny(String... words) {
+        return Stream.of(words).anyMatch(word -> is(0, token -> token.isWord(word) || token.isSymbol(word)));
     }
 
     /** One or more items with a separator between them. */
