@@ -38,7 +38,7 @@ class DeployedVerifyTest {
               FROM TUMBLE(TABLE %s, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end;
             """;
 
-    /** DuckDB is given no query that divides, so all of these need a fresh plan. */
+    /** DuckDB is given no query in Flink's dialect, so all of these need a fresh plan. */
     private static final String IN_JOB =
             """
             CREATE MATERIALIZED VIEW of_job AS SELECT payer, cents / 2 AS half FROM debits;

@@ -24,10 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 class OutdatedPlansTest {
     private static final String SQL = """
             CREATE TABLE sales (id INT PRIMARY KEY, cents INT, price DECIMAL(10, 2));
-            CREATE MATERIALIZED VIEW scaled AS SELECT id, cents * 777001 AS v, price FROM sales;
+            SET 'table.sql-dialect' = 'flink';
             CREATE MATERIALIZED VIEW divided AS SELECT id, 777001 / cents AS v FROM sales;
             CREATE MATERIALIZED VIEW refused AS SELECT COUNT(*) AS n FROM sales;
             SET 'table.sql-dialect' = 'postgres';
+            CREATE MATERIALIZED VIEW scaled AS SELECT id, cents * 777001 / 1 AS v, price FROM sales;
             CREATE MATERIALIZED VIEW above AS SELECT sum(v) AS v, sum(price) AS price FROM scaled WHERE price >= 0.5;
             """;
 
@@ -48,7 +49,7 @@ class OutdatedPlansTest {
             awaitVerified(
                     "scaled different duckdb",
                     "divided equal fresh-plan",
-                    "refused equal duckdb",
+                    "refused equal fresh-plan",
                     "above unverifiable duckdb");
         }
 

@@ -1,31 +1,42 @@
 package io.millrace.sql;
 
+import static io.millrace.optimizer.logical.Lists.map;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
+import io.millrace.sql.exec.ReadEnvironment;
+import io.millrace.sql.exec.ReadPlan;
+import io.millrace.sql.plan.QuerySyntax;
+import io.millrace.sql.plan.ReadCatalog;
+import io.millrace.sql.plan.UnprintableException;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.Rows;
+import io.millrace.sql.table.SessionCaller;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.JsonValues;
+import io.millrace.sql.type.ResultColumn;
+import io.millrace.sql.type.SqlType;
 import io.millrace.sql.wire.WireServer;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Runs the server's own queries in DuckDB, over given moments of served tables. Thread-safe. */
 public final class MomentQueries {
@@ -36,12 +47,13 @@ public final class MomentQueries {
     }
 
     /**
-     * Passes on each row of a query as a JSON object, on another thread. Equal numbers have the same text, whatever their types.
+     * Passes on each row of a query as a JSON object, on another thread. Equal numbers have the same text.
      *
-     * @param names for the columns of the result, by position
-     * @throws SqlFailure if DuckDB is not installed or cannot answer
+     * @param columns those that the result must have, by position
+     * @throws SqlFailure if DuckDB is not installed, or the query has other types or needs the clock, a session or the engine
      */
-    public void run(String query, Map<String, TableMoment> tables, List<String> names, Consumer<byte[]> rows)
+    public void run(
+            Query query, ZoneId zone, Map<String, TableMoment> tables, List<TableColumn> columns, Consumer<byte[]> rows)
             throws InterruptedException {
         Cancellation cancellation = new Cancellation(() -> {});
         QueryContext context = new QueryContext(
@@ -50,7 +62,7 @@ public final class MomentQueries {
                 TableRights.ALL,
                 table -> false,
                 Map.of(),
-                ZoneId.of(database.relations().timeZone()),
+                zone,
                 0,
                 cancellation,
                 warning -> {
@@ -60,7 +72,7 @@ public final class MomentQueries {
                 null,
                 database.relations().pinned());
         CompletableFuture<Void> done = CompletableFuture.runAsync(
-                () -> read(query, context, names, rows), task -> WireServer.start("millrace-sql-verify", task));
+                () -> read(query, context, columns, rows), task -> WireServer.start("millrace-sql-verify", task));
         try {
             done.get();
         } catch (ExecutionException e) {
@@ -72,27 +84,39 @@ public final class MomentQueries {
         }
     }
 
-    private static List<Token> withoutSchema(List<Token> query) {
-        List<Token> rest = new ArrayList<>();
-        for (Tokens in = new Tokens(query); !in.isAtEnd(); ) {
-            if (!in.take("public", ".")) {
-                rest.add(in.next());
-            }
+    private Rows start(Query query, QueryContext context, List<TableColumn> columns) {
+        Function<String, Optional<TableMoment>> tables =
+                name -> Optional.ofNullable(context.tables().get(name));
+        ReadCatalog catalog = new ReadCatalog(
+                context.relations().definitions(),
+                name -> tables.apply(name).map(TableMoment::descriptor),
+                SearchPath.DEFAULT,
+                context.transactionStart().atZone(context.zone()));
+        ReadPlan plan = new ReadPlan(new QuerySyntax(query), catalog, List.of(), false, tables);
+        if (!plan.isReusable()
+                || !map(plan.columns(), ResultColumn::type)
+                        .equals(map(columns, column -> SqlType.forClients(column.type())))) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED, "the query reads the clock, or has other types than " + columns);
         }
-        return rest;
+        SessionCaller session = (function, arguments) -> {
+            throw new SqlFailure(SqlState.NOT_SUPPORTED, function + " needs a session");
+        };
+        ReadEnvironment environment = ReadEnvironment.of(session);
+        try {
+            return database.run(List.of(), plan, environment, plan.columns(), context);
+        } catch (UnprintableException e) {
+            throw new SqlFailure(SqlState.NOT_SUPPORTED, String.valueOf(e.getMessage()));
+        }
     }
 
-    private void read(String query, QueryContext context, List<String> names, Consumer<byte[]> rows) {
-        try (Rows result =
-                database.runUnplanned(withoutSchema(Statements.of(query).getFirst()), context)) {
-            if (result.columns().size() != names.size()) {
-                throw new SqlFailure(SqlState.NOT_SUPPORTED, "the query does not have the columns " + names);
-            }
+    private void read(Query query, QueryContext context, List<TableColumn> columns, Consumer<byte[]> rows) {
+        try (Rows result = start(query, context, columns)) {
             for (Object[] values = result.next(); values != null; values = result.next()) {
                 ObjectNode row = JsonNodeFactory.instance.objectNode();
                 for (int i = 0; i < values.length; i++) {
                     row.set(
-                            names.get(i),
+                            columns.get(i).name(),
                             JsonValues.write(
                                     values[i] instanceof BigDecimal decimal
                                             ? decimal.stripTrailingZeros()

@@ -46,15 +46,15 @@ import org.junit.jupiter.api.Test;
 class ServedRoundTripTest implements TableTopics {
     private static final int ROWS = 2_000;
 
-    /** Flink's types, and what DuckDB casts their text to; empty for those that it gets as text. */
+    /** Flink's types, and what their text is cast to; empty for those without such a cast. */
     private static final List<String> TYPES = List.of(
             "INT NOT NULL=INTEGER",
             "BOOLEAN=BOOLEAN",
             "TINYINT=SMALLINT",
             "SMALLINT=SMALLINT",
             "BIGINT=BIGINT",
-            "FLOAT=FLOAT",
-            "DOUBLE=DOUBLE",
+            "FLOAT=REAL",
+            "DOUBLE=FLOAT8",
             "DECIMAL(4, 4)=DECIMAL(4,4)",
             "DECIMAL(9, 0)=DECIMAL(9,0)",
             "DECIMAL(18, 9)=DECIMAL(18,9)",
@@ -71,8 +71,8 @@ class ServedRoundTripTest implements TableTopics {
             "TIMESTAMP(9)=TIMESTAMP",
             "TIMESTAMP(3) WITH LOCAL TIME ZONE=TIMESTAMPTZ",
             "TIMESTAMP(9) WITH LOCAL TIME ZONE=TIMESTAMPTZ",
-            "INTERVAL DAY(2) TO SECOND(3)=BIGINT",
-            "INTERVAL YEAR(2) TO MONTH=BIGINT",
+            "INTERVAL DAY(2) TO SECOND(3)=",
+            "INTERVAL YEAR(2) TO MONTH=",
             "ARRAY<DOUBLE>=",
             "MAP<STRING, TIMESTAMP(3)>=",
             "MULTISET<STRING>=",
@@ -106,7 +106,7 @@ class ServedRoundTripTest implements TableTopics {
     }
 
     @Test
-    void duckDbGetsTheValuesThatItWouldCastFromTheirText() throws Exception {
+    void duckDbGetsTheValuesThatACastOfTheirTextGives() throws Exception {
         hasCommonYears = true;
         ServedTable typed =
                 tables.register(TableDescriptor.appendOnly("typed", columns(LogicalType::asSummaryString), "typed"));
@@ -117,17 +117,17 @@ class ServedRoundTripTest implements TableTopics {
         try (SqlEndpoint sql = SqlEndpoint.open(HttpAddress.onThisMachine(0), tables)) {
             for (int i = 0; i < TYPES.size(); i++) {
                 if (!TYPES.get(i).endsWith("=")) {
+                    String type = TYPES.get(i).split("=")[1];
+                    // The scan cuts off nanoseconds, and a cast would round them.
+                    String text = type.startsWith("TIMESTAMP")
+                            ? "regexp_replace(b.f" + i + ", '(\\.\\d{6})\\d+', '\\1')"
+                            : "b.f" + i;
                     String query =
-                            "SELECT a.f%1$d::VARCHAR, b.f%1$d FROM typed a FULL JOIN texts b ON a.f0 = b.f0::INT WHERE a.f%1$d IS DISTINCT FROM b.f%1$d::%2$s"
-                                    .formatted(i, TYPES.get(i).split("=")[1].replace("FLOAT", "REAL"));
-                    List<String> different = new ArrayList<>();
-                    sql.momentQueries()
-                            .run(
-                                    query,
-                                    tables.moment(tables.all()),
-                                    List.of("typed", "text"),
-                                    row -> different.add(new String(row, UTF_8)));
-                    assertThat(different).as(TYPES.get(i)).isEmpty();
+                            "SELECT a.f%1$d, b.f%1$d FROM typed a FULL JOIN texts b ON a.f0 = b.f0::INT WHERE a.f%1$d IS DISTINCT FROM %2$s::%3$s"
+                                    .formatted(i, text, type);
+                    assertThat(sql.queries().answer(query, 10).rows())
+                            .as(TYPES.get(i))
+                            .isEmpty();
                 }
             }
         }

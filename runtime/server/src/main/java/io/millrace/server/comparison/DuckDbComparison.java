@@ -1,12 +1,27 @@
 package io.millrace.server.comparison;
 
+import io.millrace.app.pipeline.Repeatability;
 import io.millrace.app.pipeline.Serving;
-import io.millrace.app.verify.PortableQuery;
 import io.millrace.app.verify.TableCheck.Finding;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.engine.align.Timeline;
+import io.millrace.plan.GlobalGroupAggregate;
+import io.millrace.plan.GroupAggregate;
+import io.millrace.plan.OnOverflow;
+import io.millrace.plan.Plan;
+import io.millrace.plan.PlanNode;
+import io.millrace.plan.spec.AggregateCall;
+import io.millrace.plan.spec.ExtraAggregate;
+import io.millrace.planner.postgres.syntax.Clause;
+import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.Statement;
+import io.millrace.planner.postgres.value.Type;
+import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.StatementKind;
 import io.millrace.serve.pipeline.VerifyControl;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableColumn;
@@ -16,19 +31,25 @@ import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.server.running.ProjectReads;
 import io.millrace.sql.MomentQueries;
 import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.Token;
 import io.millrace.verify.Differences;
 import io.millrace.verify.RowPace;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compares a materialized view with DuckDB's answer to its query, over the stored rows of its inputs at the same point. */
+/** Compares a materialized view with DuckDB's answer to its query as the SQL port would plan it, over the stored rows of its inputs at the same point. */
 final class DuckDbComparison {
     private static final Logger LOG = LoggerFactory.getLogger(DuckDbComparison.class);
     private static final int ATTEMPTS = 5;
@@ -65,11 +86,11 @@ final class DuckDbComparison {
             }
             byTopic.put(served.descriptor().topic(), served);
         }
-        String query = factory.plans()
+        Query query = factory.plans()
                 .sourceOf(pipeline, script)
-                .flatMap(source -> PortableQuery.of(source, script, view))
+                .flatMap(this::queryIn)
                 .orElse(null);
-        if (query == null || leavesInputOut()) {
+        if (query == null || !hasOneResult()) {
             return null;
         }
         Map<String, TableMoment> moments = atOnePoint(byTopic);
@@ -96,13 +117,43 @@ final class DuckDbComparison {
                 && (table.isSink() || !stored.appendOnly() || factory.inputLoss(table, pipeline, script) == null);
     }
 
-    /** Whether the user has asked to skip events, or to let state expire. */
-    private boolean leavesInputOut() {
-        ClassLoader classes = script.classLoader(factory.plans().runtime().userClasses());
-        return !factory.project().states().skips(pipeline).isEmpty()
-                || script.compiled().plan(classes).nodes().stream()
-                        .flatMap(node -> node.state().stream())
-                        .anyMatch(state -> state.ttlMillis() > 0);
+    /** Empty in Flink's dialect, which the binder does not read. */
+    private Optional<Query> queryIn(Script source) {
+        return source.statements().stream()
+                .filter(statement -> statement.dialect() == SqlDialect.POSTGRES
+                        && statement.kind() == StatementKind.CREATE_TABLE_AS
+                        && statement.definedName().filter(view.name()::equals).isPresent())
+                .findFirst()
+                .map(statement -> ((Statement.WithQuery) statement.syntax()).query());
+    }
+
+    /** Whether the rows depend only on the stored rows of the inputs, and not on their order. */
+    private boolean hasOneResult() {
+        ClassLoader classes = factory.plans().runtime().userClasses();
+        Repeatability query = Repeatability.of(script, view.name(), classes);
+        Plan plan = script.plan(classes);
+        return query.externalCall() == null
+                && query.doubt() == null
+                && factory.project().states().skips(pipeline).isEmpty()
+                && Configuration.fromMap(script.configuration()).get(OnOverflow.OPTION) != OnOverflow.WRAP
+                && plan.nodes().stream().noneMatch(node -> isOrderedAggregate(plan, node));
+    }
+
+    private static boolean isOrderedAggregate(Plan plan, PlanNode node) {
+        List<AggregateCall> calls = node instanceof GroupAggregate whole
+                ? whole.aggregateCalls()
+                : node instanceof GlobalGroupAggregate last ? last.aggregateCalls() : null;
+        return calls != null
+                && (calls.stream().anyMatch(call -> ExtraAggregate.of(call).isPresent())
+                        || LogicalTypeChecks.hasNested(
+                                plan.node(node.inputs().get(0).sourceId()).outputType(),
+                                DuckDbComparison::dependsOnOrder));
+    }
+
+    /** Whether an aggregate or the key of a group can depend on the order of such values. */
+    private static boolean dependsOnOrder(LogicalType logical) {
+        Type type = Type.of(logical);
+        return type.kind().isFloat() || type.hasSpellings();
     }
 
     /** By name. A table whose writer has no points is missing. */
@@ -123,13 +174,19 @@ final class DuckDbComparison {
     }
 
     /** Both sides pass through DuckDB, so that equal values have the same text. */
-    private Differences match(String query, Map<String, TableMoment> moments, RowPace pace)
-            throws InterruptedException {
+    private Differences match(Query query, Map<String, TableMoment> moments, RowPace pace) throws InterruptedException {
         TableDescriptor table = Serving.descriptor(view);
         List<String> columns = table.columns().stream().map(TableColumn::name).toList();
+        String set = script.configuration().getOrDefault(ViewSettings.ZONE, "default");
+        ZoneId zone = set.equals("default") ? ZoneId.systemDefault() : ZoneId.of(set);
         try (ViewRows rows = new ViewRows(view.name(), columns, Set.of(), table.visibleKey())) {
-            duckDb.run(query, moments, columns, rows::expect);
-            duckDb.run(PortableQuery.allRowsOf(view.name()), moments, columns, rows::found);
+            duckDb.run(query, zone, moments, table.columns(), rows::expect);
+            duckDb.run(
+                    Clause.of("SELECT * FROM " + Token.name(view.name())).query(),
+                    zone,
+                    moments,
+                    table.columns(),
+                    rows::found);
             pace.count(moments.values().stream().mapToLong(TableMoment::size).sum());
             return rows.result();
         }

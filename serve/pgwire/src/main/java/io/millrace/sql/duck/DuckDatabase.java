@@ -30,7 +30,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.duckdb.DuckDBDriver;
 import org.jspecify.annotations.Nullable;
 
@@ -103,16 +102,6 @@ public final class DuckDatabase implements AutoCloseable {
         return running;
     }
 
-    /** Runs a query of the server's own over the tables of a context, without the binder. The caller knows that DuckDB gives it the right meaning. */
-    public Rows runUnplanned(List<Token> query, QueryContext context) {
-        String tables = context.tables().values().stream()
-                .map(table -> ScanSql.commonTable(table.descriptor()))
-                .collect(Collectors.joining(", ", "WITH ", " "));
-        DuckQuery running = query(query, PlannedRun.over(tables), context);
-        running.start();
-        return running;
-    }
-
     /** It does not load DuckDB. */
     public PrintedQuery print(ReadPlan plan) {
         return plan.print(ScanSql::call, ValueSizes.maxValueBytes(memoryBytes));
@@ -130,7 +119,6 @@ public final class DuckDatabase implements AutoCloseable {
                 Lists.append(explain, new Token(Token.Kind.SQL, printed.sql(), -1)),
                 new PlannedRun(
                         printed,
-                        "",
                         plan.computed()
                                 .or(() -> plan.given()
                                         .map(table -> new ProjectRelations.Computed(

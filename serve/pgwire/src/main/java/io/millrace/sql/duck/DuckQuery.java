@@ -2,8 +2,8 @@ package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.CpuShares;
+import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.UnreadableRowsException;
-import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.plan.PrintedQuery;
 import io.millrace.sql.table.Rows;
@@ -11,7 +11,6 @@ import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.table.TableAccess;
 import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
@@ -46,7 +45,7 @@ final class DuckQuery implements Rows {
     private final UnservedRelations unserved;
     private final Future<?> watch;
 
-    /** Null if the query is a text that the binder has not seen. */
+    /** Null for a query of the catalog. */
     private final @Nullable PrintedQuery printed;
 
     private final DuckText query;
@@ -84,8 +83,8 @@ final class DuckQuery implements Rows {
         this.context = context;
 
         this.unserved = new UnservedRelations(database, context);
-        DuckText own = printed != null ? new DuckText(tokens.rest()) : Dialect.translate(tokens.rest(), context);
-        this.query = planned.tables().isEmpty() ? own : own.between(planned.tables() + "SELECT * FROM (", ")");
+        this.query = printed != null ? new DuckText(tokens.rest()) : Dialect.translate(tokens.rest(), context);
+
         this.text = isExplained ? query.between(explain, "") : query;
         this.memory = new NativeMemory(database.memoryBytes());
         this.connection = database.borrow(statement);
@@ -139,7 +138,7 @@ final class DuckQuery implements Rows {
         try (reading) {
             if (printed != null) {
                 printed.kernels().open(this::checkInterrupted, planned.session());
-            } else if (planned.isOfCatalog()) {
+            } else {
                 provideCatalog();
             }
             connection.setZone(context.zone());
@@ -180,16 +179,16 @@ final class DuckQuery implements Rows {
     }
 
     private Scannable scan(String signature, int number) {
-        if (planned.isOfCatalog()) {
+        if (printed == null) {
             throw new IllegalStateException("A query of the catalog scans " + signature);
         }
         return planned.computed()
                 .filter(result -> ScanSql.signature(result.descriptor()).equals(signature))
                 .map(result -> result.rows().apply(unserved.reader()))
-                .orElseGet(() -> table(signature, number));
+                .orElseGet(() -> table(signature, planned.selections().ofScan(printed.scan(number))));
     }
 
-    private Scannable table(String signature, int number) {
+    private Scannable table(String signature, Selection selection) {
         TableMoment table = context.tables().values().stream()
                 .filter(one -> ScanSql.signature(one.descriptor()).equals(signature))
                 .findFirst()
@@ -198,19 +197,10 @@ final class DuckQuery implements Rows {
             return Optional.ofNullable(unserved.find(signature)).orElseThrow(QueryContext::tableChanged);
         }
         TableAccess access = new TableAccess(table, context.rights(), context.overlays());
-        String name = table.descriptor().name();
+
         accesses.add(access);
-        List<TableColumn> its = table.descriptor().columns();
-        if (printed == null
-                && its.stream()
-                                .map(column -> column.name().toLowerCase(Locale.ROOT))
-                                .distinct()
-                                .count()
-                        < its.size()) {
-            throw new SqlFailure(SqlState.NOT_SUPPORTED, "two columns of table \"" + name + "\" differ in case only");
-        }
         try {
-            return access.scannable(planned.selection(number), this::betweenChunks);
+            return access.scannable(selection, this::betweenChunks);
         } catch (UnreadableRowsException e) {
             throw SqlTable.unreadable(e);
         }

@@ -34,7 +34,7 @@ public record ReadEnvironment(
             GivenRows.NONE);
 
     /** For a plan whose tables the caller opens. */
-    static ReadEnvironment of(SessionCaller session) {
+    public static ReadEnvironment of(SessionCaller session) {
         return new ReadEnvironment(List.of(), session, NONE.tables, () -> {}, GivenRows.NONE);
     }
 }
