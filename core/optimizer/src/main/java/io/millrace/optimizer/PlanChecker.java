@@ -14,11 +14,12 @@ import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.SetOperationNode;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.logical.TableFunctionNode;
-import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.type.NamedType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -106,7 +107,7 @@ public final class PlanChecker {
     private static boolean hasNamedTypes(LogicalNode node) {
         return concat(node.columns(), node.operands()).stream().anyMatch(column -> NamedType.isIn(column.type()))
                 || node.expressions().stream()
-                        .anyMatch(value -> !NamedType.erased(value).equals(value));
+                        .anyMatch(value -> !Scalars.erased(value).equals(value));
     }
 
     /** A column of Flink's catalog or dialect has a storage type, and can be read as the named one. */

@@ -7,7 +7,7 @@ import static io.millrace.optimizer.logical.Scalars.cast;
 import static io.millrace.optimizer.logical.Scalars.nullOf;
 
 import io.millrace.optimizer.logical.Effects;
-import io.millrace.optimizer.type.NamedType;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
@@ -66,7 +66,7 @@ public final class JavaFunctions {
             ContextResolvedFunction function, List<Expression> given, DataTypeFactory types, Effects effects) {
         TypeInference inference = function.getDefinition().getTypeInference(types);
         List<Expression> arguments = concat(
-                map(given, NamedType::erased),
+                map(given, Scalars::erased),
                 inference.getStaticArguments().stream()
                         .flatMap(List::stream)
                         .skip(given.size())

@@ -11,6 +11,7 @@ import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.expression.PatternReference;
+import io.millrace.plan.type.NamedType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -240,5 +241,15 @@ public final class Scalars {
             size += sizeOf(child);
         }
         return size;
+    }
+
+    /** The same value without {@linkplain NamedType named types}. A cast that only names a type disappears. */
+    public static Expression erased(Expression value) {
+        Expression plain = withType(mapChildren(value, Scalars::erased), NamedType.erased(value.type()));
+        boolean isRenaming = operator(value).equals("CAST")
+                && (NamedType.isIn(value.type())
+                        || NamedType.isIn(operand(value, 0).type()))
+                && isSameType(plain.type(), operand(plain, 0).type());
+        return isRenaming ? operand(plain, 0) : plain;
     }
 }

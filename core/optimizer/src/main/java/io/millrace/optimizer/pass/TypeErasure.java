@@ -1,7 +1,7 @@
 package io.millrace.optimizer.pass;
 
 import static io.millrace.optimizer.logical.Lists.map;
-import static io.millrace.optimizer.type.NamedType.erased;
+import static io.millrace.plan.type.NamedType.erased;
 
 import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.Aggregation;
@@ -15,6 +15,7 @@ import io.millrace.optimizer.logical.OrdinalsNode;
 import io.millrace.optimizer.logical.ProcessFunctionNode;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.RecursionNode;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.SetOperationNode;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.logical.SortKey;
@@ -25,9 +26,9 @@ import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.optimizer.logical.ValuesNode;
 import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.optimizer.logical.WorkingTableNode;
-import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
+import io.millrace.plan.type.NamedType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ public final class TypeErasure {
     private TypeErasure() {}
 
     public static LogicalNode apply(LogicalNode tree) {
-        return tree.bottomUp(node -> withStorageColumns(node.rewrite(NamedType::erased)));
+        return tree.bottomUp(node -> withStorageColumns(node.rewrite(Scalars::erased)));
     }
 
     /** Scans, their watermarks and keys, and process functions have the types of Flink's catalog already. */
@@ -60,7 +61,8 @@ public final class TypeErasure {
             return new ExpandNode(expand.input(), columns(expand.added()), expand.copies());
         } else if (node instanceof ValuesNode values) {
             return new ValuesNode(
-                    columns(values.columns()), map(values.rows(), row -> map(row, value -> (Literal) erased(value))));
+                    columns(values.columns()),
+                    map(values.rows(), row -> map(row, value -> (Literal) Scalars.erased(value))));
         } else if (node instanceof SetOperationNode set) {
             return new SetOperationNode(
                     set.kind(),
@@ -144,7 +146,7 @@ public final class TypeErasure {
 
     private static Map<String, Expression> expressions(Map<String, Expression> byName) {
         Map<String, Expression> changed = new LinkedHashMap<>(byName);
-        changed.replaceAll((name, value) -> erased(value));
+        changed.replaceAll((name, value) -> Scalars.erased(value));
         return changed;
     }
 

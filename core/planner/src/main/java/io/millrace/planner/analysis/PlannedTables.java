@@ -8,7 +8,7 @@ import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.plan.spec.CatalogTable;
-import io.millrace.planner.postgres.value.Type;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.tables.ServedCatalog;
 import java.util.ArrayList;

@@ -5,14 +5,14 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Scalars.readsOnly;
 
 import io.millrace.plan.expression.Comparisons;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Invalid;
-import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Operators;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
 import java.util.List;

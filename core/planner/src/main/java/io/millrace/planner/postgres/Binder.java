@@ -4,6 +4,7 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 
 import io.millrace.optimizer.logical.Place;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Span;
@@ -16,7 +17,6 @@ import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Obstacles;
 import io.millrace.planner.postgres.value.Operators;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.postgres.value.Value;
 import java.time.ZoneOffset;

@@ -7,12 +7,13 @@ import static io.millrace.optimizer.logical.Lists.zip;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.optimizer.logical.Effects;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.physical.TimeAttributes;
-import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.TableColumn;
 import io.millrace.plan.spec.WatermarkDeclaration;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
 import io.millrace.planner.postgres.catalog.FlinkExpressions;
@@ -25,7 +26,6 @@ import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.FlinkText;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Literals;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -135,7 +135,7 @@ public final class DefinitionBinder {
                     column.name(),
                     value.declaredType(),
                     TimeAttributes.marked(
-                            TimeAttributes.kind(value.declaredType()), NamedType.erased(value.expression())),
+                            TimeAttributes.kind(value.declaredType()), Scalars.erased(value.expression())),
                     print(binding, value, fields));
         });
     }
@@ -235,7 +235,7 @@ public final class DefinitionBinder {
                             "Subtract a constant interval from the column.");
         }
         return new WatermarkDeclaration(
-                watermark.column(), NamedType.erased(value.expression()), print(utc, value, visible));
+                watermark.column(), Scalars.erased(value.expression()), print(utc, value, visible));
     }
 
     /** As in PostgreSQL, the types of the parameters and the result have no precision. */

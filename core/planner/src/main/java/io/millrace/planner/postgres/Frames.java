@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.plan.postgres.Interval;
 import io.millrace.plan.spec.WindowBound;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Invalid;
-import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.TimeOperators;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.math.BigDecimal;
 

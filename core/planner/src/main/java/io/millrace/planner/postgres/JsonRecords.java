@@ -3,12 +3,12 @@ package io.millrace.planner.postgres;
 import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Invalid;
-import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.util.List;
 import java.util.Set;

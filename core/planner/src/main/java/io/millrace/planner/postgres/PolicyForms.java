@@ -1,12 +1,12 @@
 package io.millrace.planner.postgres;
 
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.FunctionQuery;
 import io.millrace.planner.postgres.value.Casts;
-import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Operators;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,13 +4,13 @@ import static io.millrace.optimizer.logical.Lists.concat;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Functions;
-import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -2,10 +2,12 @@ package io.millrace.planner.postgres;
 
 import io.millrace.optimizer.build.NamedQueries;
 import io.millrace.optimizer.logical.PlanningContext;
-import io.millrace.optimizer.type.NamedType;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.lexer.Span;
@@ -13,8 +15,6 @@ import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.SchemaParser;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.Invalid;
-import io.millrace.planner.postgres.value.Kind;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.postgres.value.Value;
 import java.time.ZoneId;
@@ -85,7 +85,7 @@ public record RowBinder(UserTypes types, Map<String, Statement.CreateFunction> f
                     ? binding.casts.groupable(binding.casts.sortKey(bound))
                     : binding.casts.assigned(bound, Type.of(formula.result));
         });
-        return new Bound(NamedType.erased(value.expression()), inputs.types, inputs.calls);
+        return new Bound(Scalars.erased(value.expression()), inputs.types, inputs.calls);
     }
 
     private static final class Inputs {

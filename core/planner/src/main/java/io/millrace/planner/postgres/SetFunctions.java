@@ -2,18 +2,18 @@ package io.millrace.planner.postgres;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Collations;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.GenericFunctions;
-import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Matrices;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Overload;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
 import java.util.List;

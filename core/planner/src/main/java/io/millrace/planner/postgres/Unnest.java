@@ -8,7 +8,7 @@ import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.ValuesNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
-import io.millrace.planner.postgres.value.Type;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.util.List;
 import org.apache.flink.table.runtime.functions.table.UnnestRowsFunctionBase;

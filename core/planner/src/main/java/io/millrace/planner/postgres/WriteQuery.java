@@ -2,6 +2,7 @@ package io.millrace.planner.postgres;
 
 import static io.millrace.optimizer.logical.Lists.zip;
 
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Span;
@@ -12,7 +13,6 @@ import io.millrace.planner.postgres.syntax.Write;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Literals;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.ConversionKernels;
 import io.millrace.plan.postgres.KernelValues;
 import io.millrace.plan.postgres.TextType;
-import io.millrace.planner.postgres.value.Type;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.data.InfiniteTime;
-import io.millrace.planner.postgres.value.Type;
+import io.millrace.plan.type.Type;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.serve.store.RowKey;
 import io.millrace.serve.table.TableColumn;

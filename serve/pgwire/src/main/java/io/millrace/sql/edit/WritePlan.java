@@ -4,13 +4,13 @@ import static io.millrace.optimizer.logical.Lists.concat;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.range;
 
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.WriteQuery;
 import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.syntax.Write;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.duck.Arguments;

@@ -9,7 +9,7 @@ import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.optimizer.logical.ValuesNode;
-import io.millrace.optimizer.type.NamedType;
+import io.millrace.plan.type.NamedType;
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.sql.plan.DuckDbLibrary;

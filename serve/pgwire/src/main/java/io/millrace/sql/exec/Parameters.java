@@ -1,11 +1,11 @@
 package io.millrace.sql.exec;
 
-import io.millrace.optimizer.type.NamedType;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.postgres.ConversionKernels;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Invalid;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.postgres.value.Value;
 import java.time.DateTimeException;
@@ -56,7 +56,7 @@ public record Parameters(List<Type> types, List<@Nullable Object> values) {
             type = constant.type();
             value = constant.isConstant()
                     ? constant.value()
-                    : terms.compile(NamedType.erased(constant.expression()))
+                    : terms.compile(Scalars.erased(constant.expression()))
                             .of(new Frame(terms.registers(), ReadEnvironment.NONE));
         }
         types.add(type);

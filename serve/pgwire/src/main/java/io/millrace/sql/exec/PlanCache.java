@@ -1,8 +1,8 @@
 package io.millrace.sql.exec;
 
 import io.millrace.base.SearchPath;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.ReadDefinitions;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.sql.type.SqlType;
 import java.time.ZoneId;
 import java.util.HashMap;

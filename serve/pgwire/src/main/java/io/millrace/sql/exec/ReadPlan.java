@@ -10,12 +10,11 @@ import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.ScanNode;
-import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.WriteQuery;
 import io.millrace.planner.postgres.lexer.Refusal;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.serve.rights.ViewReads;
 import io.millrace.serve.store.Attribute;
 import io.millrace.serve.table.TableDescriptor;
@@ -159,7 +158,7 @@ public final class ReadPlan {
 
     /** For a query that selects one expression of one table. */
     Attribute asIndexTerm() {
-        Expression value = NamedType.erased((bound.order().isEmpty()
+        Expression value = Scalars.erased((bound.order().isEmpty()
                         ? bound.columns().get(0)
                         : bound.order().get(0).column())
                 .reference());

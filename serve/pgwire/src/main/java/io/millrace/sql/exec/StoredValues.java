@@ -1,7 +1,7 @@
 package io.millrace.sql.exec;
 
 import io.millrace.plan.postgres.KernelValues;
-import io.millrace.planner.postgres.value.Type;
+import io.millrace.plan.type.Type;
 import io.millrace.serve.store.Domain;
 import io.millrace.serve.store.ValueType;
 import io.millrace.sql.table.JsonFields;

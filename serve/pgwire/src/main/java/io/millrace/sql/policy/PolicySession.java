@@ -2,8 +2,8 @@ package io.millrace.sql.policy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
+import io.millrace.plan.type.Kind;
 import io.millrace.planner.postgres.PolicyForms;
-import io.millrace.planner.postgres.value.Kind;
 import io.millrace.serve.table.PolicyReader;
 import io.millrace.sql.table.SessionCaller;
 import io.millrace.sql.text.SqlFailure;

@@ -3,9 +3,9 @@ package io.millrace.sql.session;
 import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.base.CpuShares;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.BoundRead;
-import io.millrace.planner.postgres.value.Kind;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;

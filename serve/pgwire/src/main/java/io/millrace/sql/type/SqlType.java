@@ -1,7 +1,7 @@
 package io.millrace.sql.type;
 
 import io.millrace.plan.postgres.TextType;
-import io.millrace.planner.postgres.value.Type;
+import io.millrace.plan.type.Type;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.UUID;

@@ -4,14 +4,14 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Lists.range;
 
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.Invalid;
-import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Overload;
-import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,6 +3,8 @@ package io.millrace.planner.postgres.value;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.plan.changelog.ClockConditions;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

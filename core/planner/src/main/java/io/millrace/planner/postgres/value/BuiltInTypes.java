@@ -2,6 +2,8 @@ package io.millrace.planner.postgres.value;
 
 import io.millrace.data.NearestName;
 import io.millrace.plan.postgres.TextType;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.List;
 import java.util.Optional;

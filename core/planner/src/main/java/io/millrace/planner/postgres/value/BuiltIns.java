@@ -7,6 +7,7 @@ import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier;
+import io.millrace.plan.type.Type;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalType;

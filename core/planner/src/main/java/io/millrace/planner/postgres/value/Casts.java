@@ -4,6 +4,8 @@ import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.postgres.ConversionKernels;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.math.BigDecimal;

@@ -8,6 +8,8 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.postgres.collation.CollatedType;
 import io.millrace.plan.postgres.collation.Collation;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;

@@ -2,6 +2,8 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.lexer.Refusal;
 import java.math.BigDecimal;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.millrace.planner.postgres.value;
 
 import io.millrace.optimizer.logical.PlanningException;
+import io.millrace.plan.type.UnsupportedTypeException;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Span;
 import java.time.DateTimeException;
@@ -39,6 +40,8 @@ public final class Invalid extends RuntimeException {
         } catch (Invalid e) {
             Refusal refusal = place.error(String.valueOf(e.getMessage()), e.hint);
             throw e.isUnsupported ? refusal.asUnsupported() : e.missing == null ? refusal : refusal.lacking(e.missing);
+        } catch (UnsupportedTypeException e) {
+            throw place.unsupported(String.valueOf(e.getMessage()), "Select its parts.");
         } catch (PlanningException e) {
             throw place.error(String.valueOf(e.getMessage()), e.hint());
         } catch (ArithmeticException | IllegalArgumentException | DateTimeException e) {

@@ -2,6 +2,7 @@ package io.millrace.planner.postgres.value;
 
 import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.postgres.collation.Collation;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
 import java.util.Map;
 import java.util.Optional;

@@ -8,6 +8,8 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.postgres.KernelValues;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.Expr;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

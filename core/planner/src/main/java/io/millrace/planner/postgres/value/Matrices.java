@@ -4,31 +4,23 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.optimizer.logical.Scalars;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import java.util.List;
-import org.apache.flink.table.types.logical.ArrayType;
-import org.apache.flink.table.types.logical.LogicalType;
 
 /** Arrays of two dimensions. Their kind is {@link Kind#OTHER}, so the functions of arrays refuse them unless they are listed here. */
 public final class Matrices {
     private Matrices() {}
 
-    /** No row of one is NULL, which tells it from an array of arrays that Flink's dialect has declared. */
-    static boolean isMatrix(LogicalType type) {
-        return type instanceof ArrayType rows
-                && rows.getElementType() instanceof ArrayType row
-                && !row.isNullable()
-                && Type.of(row.getElementType()).kind().isScalar();
-    }
-
     public static boolean isMatrix(Value value) {
-        return value.kind() == Kind.OTHER && isMatrix(value.type().logical());
+        return value.kind() == Kind.OTHER && Type.isMatrix(value.type().logical());
     }
 
     public static Type typeOf(Type row) {
         if (!row.element().kind().isScalar()) {
             throw Invalid.unsupported("An array of arrays of " + row.element(), null);
         }
-        return new Type(Kind.OTHER, new ArrayType(row.logical().copy(false)));
+        return row.matrix();
     }
 
     /** An array as a row of a matrix. It fails if it is NULL. */

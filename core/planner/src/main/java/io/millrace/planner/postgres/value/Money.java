@@ -2,6 +2,8 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.planner.postgres.value.Value.kernel;
 
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /** The operators of {@code money}, whose results are whole cents. */

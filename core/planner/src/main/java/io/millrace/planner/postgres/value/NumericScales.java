@@ -12,6 +12,8 @@ import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.ConversionKernels;
 import io.millrace.plan.postgres.Kernel;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;

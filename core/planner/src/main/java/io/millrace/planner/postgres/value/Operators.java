@@ -14,6 +14,8 @@ import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.postgres.Kernel;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.lexer.Refusal;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,7 @@
 package io.millrace.planner.postgres.value;
 
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

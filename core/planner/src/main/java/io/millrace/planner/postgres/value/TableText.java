@@ -2,6 +2,7 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.optimizer.logical.Lists.map;
 
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.Clause;
 import java.util.ArrayList;
 import java.util.List;

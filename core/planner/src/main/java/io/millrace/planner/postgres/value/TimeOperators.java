@@ -7,6 +7,8 @@ import static java.util.Objects.requireNonNull;
 import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.postgres.Interval;
 import io.millrace.plan.postgres.TimeUnits;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

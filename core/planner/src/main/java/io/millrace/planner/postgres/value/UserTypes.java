@@ -4,6 +4,8 @@ import io.millrace.base.SearchPath;
 import io.millrace.plan.postgres.EnumLabels;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.postgres.collation.Collation;
+import io.millrace.plan.type.Kind;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.ArrayList;

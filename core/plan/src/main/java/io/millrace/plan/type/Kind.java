@@ -1,4 +1,4 @@
-package io.millrace.planner.postgres.value;
+package io.millrace.plan.type;
 
 import java.util.Locale;
 
@@ -37,14 +37,14 @@ public enum Kind {
     /** Another type of Flink, which can only be selected. */
     OTHER("other");
 
-    final String displayName;
+    public final String displayName;
 
     Kind(String displayName) {
         this.displayName = displayName;
     }
 
     /** PostgreSQL's internal name. */
-    String code() {
+    public String code() {
         return name().toLowerCase(Locale.ROOT);
     }
 
@@ -52,7 +52,7 @@ public enum Kind {
         return isBetween(INT2, INT8);
     }
 
-    boolean isExact() {
+    public boolean isExact() {
         return isBetween(INT2, NUMERIC);
     }
 
@@ -82,7 +82,7 @@ public enum Kind {
     }
 
     /** Whether it has many types, which do not convert to each other. */
-    boolean isNamed() {
+    public boolean isNamed() {
         return isBetween(ENUM, OPAQUE);
     }
 

@@ -1,8 +1,7 @@
-package io.millrace.planner.postgres.value;
+package io.millrace.plan.type;
 
 import static io.millrace.optimizer.logical.Lists.zip;
 
-import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.postgres.NumberKernels;
 import io.millrace.plan.postgres.TextType;
 import java.util.List;
@@ -34,7 +33,7 @@ public record Type(Kind kind, LogicalType logical) {
     public static final int MAX_DIGITS = 38;
 
     /** The digits after the point of a {@code numeric} whose scale PostgreSQL lets vary. Twenty remain before it, so any bigint fits. */
-    static final int FREE_SCALE = NumberKernels.FREE_SCALE;
+    public static final int FREE_SCALE = NumberKernels.FREE_SCALE;
 
     /** The comment of each field. */
     private static final String RECORD_FIELD = "of a record";
@@ -49,7 +48,7 @@ public record Type(Kind kind, LogicalType logical) {
 
     public static final Type FLOAT8 = of(Kind.FLOAT8);
     public static final Type TEXT = of(Kind.TEXT);
-    static final Type DATE = of(Kind.DATE);
+    public static final Type DATE = of(Kind.DATE);
     public static final Type INTERVAL = of(Kind.INTERVAL);
 
     /** The scalar type of a name without modifiers. */
@@ -69,7 +68,7 @@ public record Type(Kind kind, LogicalType logical) {
             case TEXT -> new Type(kind, VarCharType.STRING_TYPE);
             case JSON, JSONB, XML, UUID, INTERVAL, CITEXT, BPCHAR, INET, CIDR ->
                 of(TextType.of(TextType.Family.valueOf(kind.name())));
-            default -> throw Invalid.unsupported("This use of the type " + kind.displayName, null);
+            default -> throw new UnsupportedTypeException(kind.displayName);
         };
     }
 
@@ -100,10 +99,8 @@ public record Type(Kind kind, LogicalType logical) {
         if (given instanceof NamedType named) {
             return new Type(Kind.valueOf(named.name().toUpperCase(Locale.ROOT)), named.copy(true));
         } else if (given instanceof ArrayType array) {
-            if (Matrices.isMatrix(array)) {
-                return Matrices.typeOf(of(array.getElementType()));
-            }
-            return of(array.getElementType()).array();
+            Type element = of(array.getElementType());
+            return isMatrix(array) ? element.matrix() : element.array();
         }
         LogicalType type = LogicalTypeUtils.removeTimeAttributes(given).copy(true);
         return switch (type.getTypeRoot()) {
@@ -184,6 +181,19 @@ public record Type(Kind kind, LogicalType logical) {
         return new Type(Kind.ARRAY, new ArrayType(logical));
     }
 
+    /** An array of two dimensions, with such arrays as its rows. */
+    public Type matrix() {
+        return new Type(Kind.OTHER, new ArrayType(logical.copy(false)));
+    }
+
+    /** No row of one is NULL, which tells it from an array of arrays that Flink's dialect has declared. */
+    public static boolean isMatrix(LogicalType type) {
+        return type instanceof ArrayType rows
+                && rows.getElementType() instanceof ArrayType row
+                && !row.isNullable()
+                && of(row.getElementType()).kind().isScalar();
+    }
+
     public Type element() {
         return of(logical.getChildren().get(0));
     }
@@ -220,7 +230,7 @@ public record Type(Kind kind, LogicalType logical) {
         if (kind == Kind.ARRAY) {
             return "_" + element().code();
         } else if (!kind.isScalar()) {
-            throw Invalid.unsupported("This use of the type " + this, "Select its parts.");
+            throw new UnsupportedTypeException(toString());
         }
         return equals(NUMERIC) ? "number" : kind.code();
     }

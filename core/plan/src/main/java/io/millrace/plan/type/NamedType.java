@@ -1,12 +1,5 @@
-package io.millrace.optimizer.type;
+package io.millrace.plan.type;
 
-import static io.millrace.optimizer.logical.Scalars.isSameType;
-import static io.millrace.optimizer.logical.Scalars.mapChildren;
-import static io.millrace.optimizer.logical.Scalars.operand;
-import static io.millrace.optimizer.logical.Scalars.operator;
-import static io.millrace.optimizer.logical.Scalars.withType;
-
-import io.millrace.plan.expression.Expression;
 import java.util.List;
 import java.util.Objects;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -48,15 +41,6 @@ public final class NamedType extends LogicalType {
     /** A type with the storage type in place of each named one. */
     public static LogicalType erased(LogicalType type) {
         return isIn(type) ? type.accept(new LogicalTypeDuplicator()) : type;
-    }
-
-    /** The same for all types of an expression. A cast that only names a type disappears. */
-    public static Expression erased(Expression value) {
-        Expression plain = withType(mapChildren(value, NamedType::erased), erased(value.type()));
-        boolean isRenaming = operator(value).equals("CAST")
-                && (isIn(value.type()) || isIn(operand(value, 0).type()))
-                && isSameType(plain.type(), operand(plain, 0).type());
-        return isRenaming ? operand(plain, 0) : plain;
     }
 
     public String name() {
