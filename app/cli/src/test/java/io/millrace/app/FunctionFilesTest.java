@@ -201,7 +201,7 @@ class FunctionFilesTest {
     @Tag("extended")
     void aJobBringsItsCodeToACluster(@TempDir Path state) throws Exception {
         addSums();
-        project.with("draws.sql", DRAWS);
+        project.with("draws.sql", DRAWS.replace("randrange(5)", "randrange(n <= 50, 5)")); // rows fail only in the job
         try (FlinkProcesses flink = FlinkProcesses.start(state);
                 RunningFolder up = new RunningFolder(folder, 2)) {
             up.command("sql", "INSERT INTO t SELECT generate_series(1, 50)");

@@ -2,6 +2,7 @@ package io.millrace.engine.recovery;
 
 import io.millrace.base.AtomicFile;
 import io.millrace.dataflow.Lineage;
+import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.spill.SpillFile;
 import io.millrace.spill.SpillFolder;
 import io.millrace.state.StateInput;
@@ -57,8 +58,10 @@ public final class SettledState implements AutoCloseable {
     public @Nullable String obstacle() throws IOException {
         long epoch = extent.firstEpoch() - 1;
         Transition.Fill fill = transition.fill();
-        if (extent.newestEpoch() > epoch
-                || EpochLogReader.read(folder, nodes, extent.firstEpoch()).next() > extent.firstEpoch()) {
+        EpochLogReader.Contents log = EpochLogReader.read(folder, nodes, extent.firstEpoch());
+        if (EpochRecord.lastDelivered(log.epochs(), log.next() - 1) < log.next() - 1) {
+            return "a row fails in its query, or its first load is unfinished";
+        } else if (extent.newestEpoch() > epoch || log.next() > extent.firstEpoch()) {
             return "it has run epochs since its last snapshot";
         } else if (fill != null && Math.max(fill.lastEpoch(), transition.forkedAt()) > epoch) {
             return "it has not finished an edit";
