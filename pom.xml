@@ -16,8 +16,8 @@
     <module>core/plan</module>
     <module>core/python</module>
     <module>core/optimizer</module>
-    <module>core/rewrite</module>
     <module>core/planner</module>
+    <module>core/flink-sql</module>
     <module>core/state</module>
     <module>core/expression</module>
     <module>core/dataflow</module>
@@ -159,7 +159,7 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-rewrite</artifactId>
+        <artifactId>millrace-flink-sql</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -38,12 +38,7 @@
     <!-- The oracle: tests evaluate the same SQL on Flink itself. -->
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-planner</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.flink</groupId>
-      <artifactId>flink-table-planner-loader</artifactId>
+      <artifactId>millrace-flink-sql</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -24,5 +24,10 @@
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-flink-sql</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

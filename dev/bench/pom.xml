@@ -31,8 +31,8 @@
       <artifactId>flink-table-api-java</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.flink</groupId>
-      <artifactId>flink-table-planner-loader</artifactId>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-flink-sql</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>

@@ -54,7 +54,7 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-planner</artifactId>
+      <artifactId>millrace-flink-sql</artifactId>
       <scope>test</scope>
       <exclusions>
         <!-- The same planner in a jar of its own: there can be one only. -->

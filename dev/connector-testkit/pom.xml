@@ -23,7 +23,7 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-planner</artifactId>
+      <artifactId>millrace-flink-sql</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>

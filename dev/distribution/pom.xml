@@ -130,6 +130,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-flink-sql</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

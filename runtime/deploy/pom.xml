@@ -39,5 +39,10 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-flink-sql</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -34,5 +34,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-flink-sql</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

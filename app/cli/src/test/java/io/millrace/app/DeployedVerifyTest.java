@@ -197,8 +197,9 @@ class DeployedVerifyTest {
     private JsonNode verify(String view) throws Exception {
         AtomicReference<JsonNode> result = new AtomicReference<>();
         RunningFolder.until(view + " is compared", () -> {
-            result.set(Json.mapper().readTree(run(view, "--json").out()).at("/results/0"));
-            System.out.println(result.get());
+            CommandRun run = run(view, "--json");
+            assertThat(run.out()).as(run.err()).isNotBlank();
+            result.set(Json.mapper().readTree(run.out()).at("/results/0"));
             return !result.get().path("outcome").asText().equals("failed");
         });
         return result.get();

@@ -6,6 +6,7 @@ import static io.millrace.optimizer.logical.Lists.matching;
 
 import io.millrace.data.NearestName;
 import io.millrace.optimizer.physical.TimeAttributes;
+import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.postgres.Binder;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Span;
@@ -14,7 +15,6 @@ import io.millrace.planner.postgres.value.TableText;
 import io.millrace.planner.result.SqlResult;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.rewrite.FlinkEnvironment;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

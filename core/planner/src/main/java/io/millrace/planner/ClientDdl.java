@@ -1,14 +1,9 @@
 package io.millrace.planner;
 
-import io.millrace.base.SearchPath;
 import io.millrace.data.SecretOptions;
-import io.millrace.planner.collect.CollectTableFactory;
-import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.names.ProjectNames;
-import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.text.EditableSyntax;
 import io.millrace.planner.text.FileName;
-import io.millrace.planner.text.FunctionBodies;
 import io.millrace.planner.text.MaterializedSyntax;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SourceText;
@@ -18,17 +13,12 @@ import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +45,7 @@ public record ClientDdl(
         int shift,
         Map<String, String> options) {
 
-    private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
+    static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
     private static final String USE_A_FILE = "Write this statement into a file of the project.";
 
     /** Stands for the one variable that a client may use, and has its length. */
@@ -197,59 +187,6 @@ public record ClientDdl(
                 + create.file()
                         .text()
                         .substring(start, create.position(reader.peek()).offset()) + " AS " + queryOf(create) + ";";
-    }
-
-    /** A statement in Flink's dialect whose plan gives every change of a table or view to one sink. */
-    public static String readerOf(String name) {
-        return collecting("SELECT * FROM " + SqlToken.quoted(name));
-    }
-
-    /**
-     * The same for a query in PostgreSQL's dialect, as a script.
-     *
-     * @throws SqlError if a client could not create a view of it
-     */
-    public static String readerOf(String query, SearchPath path, ZoneId zone) {
-        String view = parse("CREATE VIEW millrace_query AS " + query, SqlDialect.POSTGRES.asVariables())
-                .definition();
-        String schemas = path.schemas().stream()
-                .filter(NAME.asMatchPredicate())
-                .map(SqlDialect.POSTGRES::quoted)
-                .collect(Collectors.joining(", "));
-        return String.join(
-                ";\n",
-                "SET 'table.local-time-zone' = '"
-                        + (zone instanceof ZoneOffset offset ? ZoneId.ofOffset("GMT", offset) : zone) + "'",
-                "SET 'table.sql-dialect' = 'postgres'",
-                "SET search_path = " + (schemas.isEmpty() ? "public" : schemas),
-                view.replaceFirst("millrace_query", "public.millrace_query"),
-                "SET search_path = public",
-                "SET 'table.sql-dialect' = 'flink'",
-                readerOf("millrace_query"));
-    }
-
-    /** A statement in Flink's dialect that uses a function, so that planning it checks the function; empty for one in Java. */
-    public static Optional<String> callerOf(SqlStatement create) {
-        if (InlineFunctions.isDefinition(create) && create.dialect() == SqlDialect.POSTGRES) {
-            // Flink's dialect may be unable to call it. A name before a parenthesis suffices to have it defined.
-            return FunctionBodies.parse(create)
-                            .filter(Statement.CreateFunction::needsCaller)
-                            .isPresent()
-                    ? Optional.empty()
-                    : Optional.of(collecting("SELECT checked FROM (VALUES (1)) AS "
-                            + SqlToken.quoted(create.definedName().orElseThrow()) + " (checked)"));
-        }
-        return InlineFunctions.isDefinition(create)
-                ? Optional.of(collecting(
-                        "SELECT " + SqlToken.quoted(create.definedName().orElseThrow()) + "("
-                                + String.join(", ", Collections.nCopies(InlineFunctions.parameterCount(create), "NULL"))
-                                + ") IS NULL AS checked"))
-                : Optional.empty();
-    }
-
-    private static String collecting(String query) {
-        return "CREATE TABLE `$query` WITH ('connector' = '" + CollectTableFactory.IDENTIFIER
-                + "', 'collection' = 'none') AS " + query;
     }
 
     /** On the text, not on tokens: Flink's parser knows kinds of comment that could hide these from a lexer. */

@@ -1,9 +1,9 @@
 package io.millrace.planner;
 
+import io.millrace.planner.logical.OuterOrder;
 import io.millrace.planner.result.SqlResult;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlWarning;
-import io.millrace.rewrite.OuterOrder;
 import java.util.List;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.operations.ExplainOperation;
@@ -15,9 +15,12 @@ import org.apache.flink.table.operations.ddl.CreateTableOperation;
  * Reads the statements of one dialect, and resolves them against the catalog that both dialects share. {@link PlanningEnvironment} runs what comes out.
  * Each method may throw what Flink throws; the caller gives that its place.
  */
-interface FrontEnd {
+public interface FrontEnd {
     /** The statement as the other methods take it. */
     SqlStatement prepare(SqlStatement statement);
+
+    /** Parses a statement without resolving its names. */
+    void checkSyntax(SqlStatement statement);
 
     /** How a statement changes the catalog. */
     List<Operation> definition(SqlStatement statement);

@@ -9,7 +9,7 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.collect.CollectTableFactory;
-import io.millrace.rewrite.PlanBuilder;
+import io.millrace.planner.logical.PlanBuilder;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -62,7 +62,7 @@ public final class NativePlanner {
     }
 
     /** The plan of a query whose rows go nowhere. */
-    static Plan planQuery(
+    public static Plan planQuery(
             TableEnvironmentImpl environment,
             QueryOperation query,
             boolean isMaintained,

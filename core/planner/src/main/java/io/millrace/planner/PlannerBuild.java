@@ -21,7 +21,7 @@ final class PlannerBuild {
     /** The evaluator of expressions counts because it folds constants. */
     private static final List<String> PACKAGES = List.of(
             "io/millrace/planner/",
-            "io/millrace/rewrite/",
+            "io/millrace/flinksql/",
             "io/millrace/optimizer/",
             "io/millrace/plan/",
             "io/millrace/expression/");

@@ -1,6 +1,7 @@
 package io.millrace.planner;
 
 import io.millrace.base.WorkFolder;
+import io.millrace.data.ErrorCode;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
@@ -18,9 +19,9 @@ import io.millrace.planner.analysis.SecretNames;
 import io.millrace.planner.analysis.TemporaryFunctions;
 import io.millrace.planner.errors.ErrorTranslation;
 import io.millrace.planner.errors.Names;
-import io.millrace.planner.flinksql.InlineFunctions;
-import io.millrace.planner.flinksql.SyntaxTraps;
+import io.millrace.planner.functions.InlineFunctions;
 import io.millrace.planner.functions.SourceFunctions;
+import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.result.PlannedScript;
@@ -42,8 +43,8 @@ import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
-import io.millrace.rewrite.FlinkEnvironment;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -52,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,12 +66,13 @@ import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.Operation;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The catalog and the settings of a script, statement by statement. The {@link FrontEnd} of its dialect resolves each one. Whatever fails leaves here as a
  * {@link SqlError} at its place in the file.
  */
-final class PlanningEnvironment {
+public final class PlanningEnvironment {
     /** The first environment of a process unpacks the planner. */
     private static final AtomicBoolean IS_FIRST = new AtomicBoolean(true);
 
@@ -95,7 +98,7 @@ final class PlanningEnvironment {
     private final ServedCatalog served;
     private final TableAsQuery tablesAsQueries;
     private final PostgresFrontEnd ofPostgres;
-    private final FrontEnd ofFlink;
+    private @Nullable FlinkFrontEnd ofFlink;
     /** The tables that {@link #inserts} create. */
     private final Set<String> created = new LinkedHashSet<>();
     /** The maintained tables among them. */
@@ -114,17 +117,17 @@ final class PlanningEnvironment {
                 new Names(environment),
                 declarations,
                 models,
-                new RefusalPlaces(environment, declarations.values())::find);
+                () -> Optional.ofNullable(ofFlink).map(FlinkFrontEnd::errors));
         this.temporaryFunctions = new TemporaryFunctions(environment);
         this.sources = new SourceFunctions(environment, options.libraries(), loader);
         this.files = new NamedFiles(environment, options.files());
-        this.functions = new SqlFunctions(environment);
+        this.functions =
+                new SqlFunctions(environment, statement -> ofFlink(statement).function(statement));
         this.served = new ServedCatalog(environment);
         this.analysis =
                 new PlanAnalysis(environment, served, () -> sources.compiled().classLoader(jars, loader));
         this.tablesAsQueries = new TableAsQuery(environment, served, analysis);
         this.ofPostgres = new PostgresFrontEnd(this);
-        this.ofFlink = new FlinkFrontEnd(this);
     }
 
     static PlanningEnvironment create(PlannerOptions options) {
@@ -138,32 +141,59 @@ final class PlanningEnvironment {
         return new PlanningEnvironment(environment, options, loader);
     }
 
-    FlinkEnvironment flink() {
+    public FlinkEnvironment flink() {
         return environment;
     }
 
-    SqlFunctions functions() {
+    public SqlFunctions functions() {
         return functions;
     }
 
-    ServedCatalog served() {
+    public ServedCatalog served() {
         return served;
     }
 
-    NamedFiles files() {
+    public NamedFiles files() {
         return files;
     }
 
-    SecretNames secrets() {
+    public SecretNames secrets() {
         return secrets;
     }
 
-    TableAsQuery tablesAsQueries() {
+    public TableAsQuery tablesAsQueries() {
         return tablesAsQueries;
     }
 
     FrontEnd frontEnd(SqlStatement statement) {
-        return statement.dialect() == SqlDialect.POSTGRES ? ofPostgres : ofFlink;
+        return statement.dialect() == SqlDialect.POSTGRES ? ofPostgres : ofFlink(statement);
+    }
+
+    /** @throws SqlError at the statement that needs it, if it is not installed */
+    private FlinkFrontEnd ofFlink(SqlStatement statement) {
+        return ofFlink()
+                .orElseThrow(() -> new SqlError(
+                        ErrorCode.OPTION,
+                        statement.file(),
+                        statement.position(),
+                        "This statement is in Flink's dialect, whose library is not installed",
+                        "Run 'millrace install flink-sql'. A Java program needs the dependency io.millrace:millrace-flink-sql.",
+                        null));
+    }
+
+    Optional<FlinkFrontEnd> ofFlink() {
+        if (ofFlink == null && FlinkEnvironment.hasPlanner()) {
+            ofFlink = ServiceLoader.load(FlinkFrontEnd.Provider.class, FlinkFrontEnd.class.getClassLoader())
+                    .findFirst()
+                    .map(provider -> provider.create(this))
+                    .orElse(null);
+        }
+        return Optional.ofNullable(ofFlink);
+    }
+
+    /** The statements that declared tables and views, in the script's order. */
+    public Collection<SqlStatement> declarations() {
+        return declarations.values();
     }
 
     Optional<SqlStatement> declarationOf(ObjectIdentifier name) {
@@ -171,7 +201,7 @@ final class PlanningEnvironment {
     }
 
     /** Whether no {@code USE} has left the database in which a project has its names. */
-    boolean isInProject() {
+    public boolean isInProject() {
         return qualified(List.of("")).startsWith(Definitions.DEFAULT_PATH);
     }
 
@@ -179,7 +209,7 @@ final class PlanningEnvironment {
      * False in the catalog in memory, where every table and model is as short-lived as a temporary one. Of a temporary table a plan holds the name only, so
      * the plan could not run.
      */
-    boolean hasTemporaryTables() {
+    public boolean hasTemporaryTables() {
         return environment
                 .getCatalog(String.valueOf(environment.getCurrentCatalog()))
                 .filter(GenericInMemoryCatalog.class::isInstance)
@@ -205,7 +235,7 @@ final class PlanningEnvironment {
     }
 
     /** Runs a step, and gives what it throws a place in the statement. */
-    <T> T placed(SqlStatement statement, Supplier<T> step) {
+    public <T> T placed(SqlStatement statement, Supplier<T> step) {
         try {
             return step.get();
         } catch (Exception
@@ -216,7 +246,7 @@ final class PlanningEnvironment {
     }
 
     /** The error of a statement in Flink's dialect, with the way to the other one if Flink cannot read the statement and PostgreSQL can. */
-    SqlError withSwitch(SqlError error, SqlStatement statement) {
+    public SqlError withSwitch(SqlError error, SqlStatement statement) {
         boolean isUnreadable = false;
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             isUnreadable |= cause instanceof SqlParserException
@@ -229,7 +259,7 @@ final class PlanningEnvironment {
                 + SqlDialect.KEY + "' = 'postgres'; before it.");
     }
 
-    Names names() {
+    public Names names() {
         return errors.names();
     }
 
@@ -238,9 +268,11 @@ final class PlanningEnvironment {
     }
 
     /** The statement as its front end takes it, with tables for the files that it names. */
-    SqlStatement withFiles(SqlStatement given) {
+    public SqlStatement withFiles(SqlStatement given) {
         sources.compileJava(given, jars);
-        return InlineFunctions.isDefinition(given)
+        return given.kind() == StatementKind.SET
+                        || given.kind() == StatementKind.RESET
+                        || InlineFunctions.isDefinition(given)
                         || given.isPythonFunction()
                         || TypeStatements.covers(given)
                         || given.declared().isPresent()
@@ -272,7 +304,7 @@ final class PlanningEnvironment {
         templates.forEach(template -> redefine(template, Map.of()));
         try {
             for (Operation operation : placed(statement, () -> operations(statement))) {
-                var unused = placed(statement, () -> run(operation, statement));
+                run(operation, statement);
             }
         } finally {
             templates.forEach(template -> redefine(template, EditableSyntax.OPTIONS));
@@ -302,21 +334,24 @@ final class PlanningEnvironment {
                 false));
     }
 
-    private Operation run(Operation operation, SqlStatement statement) {
-        if (operation instanceof CreateTableOperation create) {
-            served.declare(TableDeclarations.forFlink(create, statement));
-        } else {
-            environment.executeInternal(operation);
-            temporaryFunctions.note(operation);
+    private void run(Operation operation, SqlStatement statement) {
+        try {
+            if (operation instanceof CreateTableOperation create) {
+                served.declare(TableDeclarations.forFlink(create, statement));
+            } else {
+                environment.executeInternal(operation);
+                temporaryFunctions.note(operation);
+            }
+        } catch (Exception | LinkageError | AssertionError e) { // See placed.
+            throw errors.translate(e, statement);
         }
-        return operation;
     }
 
     /** Defines an editable table as the served table that queries read. */
     void defineEditable(SqlStatement statement) {
         CreateTableOperation template =
                 placed(statement, () -> frontEnd(statement).editable(statement));
-        var unused = placed(statement, () -> run(withOptions(template, EditableSyntax.OPTIONS), statement));
+        run(withOptions(template, EditableSyntax.OPTIONS), statement);
         StatementNames.Name name =
                 StatementNames.subject(statement).orElseThrow().name();
         editable.put(name, template);
@@ -475,7 +510,7 @@ final class PlanningEnvironment {
             }
             planned.sinks().stream()
                     .filter(sink -> sink.isServed() && sink.identifier().equals(table))
-                    .forEach(sink -> found.addAll(SyntaxTraps.ofColumns(sink, text)));
+                    .forEach(sink -> found.addAll(PlanWarnings.ofColumns(sink, text)));
             ofPlan.ifPresent(plan -> found.addAll(plan.of(table, maintained.containsKey(table), text)));
             found.forEach(warning -> warnings.putIfAbsent(warning.position() + " " + warning.kind(), warning));
         }
@@ -530,7 +565,7 @@ final class PlanningEnvironment {
                 PlannerRevision.CURRENT);
     }
 
-    SqlError translate(Throwable failure, SqlStatement statement) {
+    public SqlError translate(Throwable failure, SqlStatement statement) {
         return errors.translate(failure, statement);
     }
 

@@ -1,7 +1,7 @@
 package io.millrace.planner;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.millrace.planner.flinksql.InlineFunctions;
+import io.millrace.planner.functions.InlineFunctions;
 import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;

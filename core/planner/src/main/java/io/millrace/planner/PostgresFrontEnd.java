@@ -2,6 +2,7 @@ package io.millrace.planner;
 
 import static io.millrace.optimizer.logical.Lists.map;
 
+import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.postgres.Binder;
 import io.millrace.planner.postgres.DefinitionBinder;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
@@ -14,7 +15,6 @@ import io.millrace.planner.tables.TableDeclarations;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlWarning;
-import io.millrace.rewrite.FlinkEnvironment;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -62,8 +62,13 @@ final class PostgresFrontEnd implements FrontEnd {
     @Override
     public SqlStatement prepare(SqlStatement given) {
         SqlStatement statement = environment.files().declare(given);
-        (statement.members().isEmpty() ? List.of(statement) : statement.members()).forEach(PostgresStatements::parse);
+        checkSyntax(statement);
         return statement;
+    }
+
+    @Override
+    public void checkSyntax(SqlStatement statement) {
+        (statement.members().isEmpty() ? List.of(statement) : statement.members()).forEach(PostgresStatements::parse);
     }
 
     @Override

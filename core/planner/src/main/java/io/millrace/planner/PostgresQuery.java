@@ -9,7 +9,9 @@ import io.millrace.optimizer.logical.SortNode;
 import io.millrace.optimizer.physical.TimeAttributes;
 import io.millrace.plan.spec.SortField;
 import io.millrace.plan.type.NamedType;
-import io.millrace.planner.flinksql.ViewOrder;
+import io.millrace.planner.logical.BoundOperation;
+import io.millrace.planner.logical.OuterOrder;
+import io.millrace.planner.logical.PlanBuilder;
 import io.millrace.planner.postgres.Binder;
 import io.millrace.planner.postgres.BoundQuery;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
@@ -17,11 +19,9 @@ import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Statement;
+import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.rewrite.BoundOperation;
-import io.millrace.rewrite.OuterOrder;
-import io.millrace.rewrite.PlanBuilder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -170,7 +170,7 @@ final class PostgresQuery {
         List<String> key = ((Statement.CreateAs) syntax).key();
         Map<String, String> options = new LinkedHashMap<>(((Statement.CreateAs) syntax).options());
         if (!first.shownBy().isEmpty() && (statement.isMaterialized() || !options.containsKey("connector"))) {
-            options.putIfAbsent(ViewOrder.OPTION, first.shownBy());
+            options.putIfAbsent(MaintainedTables.ORDER, first.shownBy());
         }
         return DeclaredTable.of(
                 new RowType(map(

@@ -4,12 +4,12 @@ import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Scalars;
+import io.millrace.planner.logical.BoundOperation;
+import io.millrace.planner.logical.PlanBuilder;
 import io.millrace.planner.postgres.BoundQuery;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.text.SqlError;
-import io.millrace.rewrite.BoundOperation;
-import io.millrace.rewrite.PlanBuilder;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.flink.table.api.Schema;
@@ -24,7 +24,7 @@ import org.apache.flink.table.operations.QueryOperationVisitor;
 import org.apache.flink.table.operations.ddl.CreateViewOperation;
 
 /** A plain view in PostgreSQL's dialect, as an entry of Flink's catalog. It reads the tables that are defined where it is used. */
-final class PostgresView extends BoundOperation {
+public final class PostgresView extends BoundOperation {
     private final PostgresQuery query;
 
     private PostgresView(PostgresQuery query) {
@@ -60,7 +60,7 @@ final class PostgresView extends BoundOperation {
     }
 
     /** Empty for any other table or view. */
-    static Optional<PostgresView> of(ContextResolvedTable table) {
+    public static Optional<PostgresView> of(ContextResolvedTable table) {
         return table.getTable() instanceof QueryOperationCatalogView entry
                         && entry.getQueryOperation() instanceof PostgresView view
                 ? Optional.of(view)
@@ -68,7 +68,7 @@ final class PostgresView extends BoundOperation {
     }
 
     /** The statement that has created it. */
-    String definition() {
+    public String definition() {
         return query.statement().text();
     }
 

@@ -2,7 +2,7 @@ package io.millrace.planner;
 
 import static io.millrace.optimizer.logical.Lists.map;
 
-import io.millrace.planner.flinksql.InlineFunctions;
+import io.millrace.planner.functions.InlineFunctions;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;

@@ -4,8 +4,9 @@ import static io.millrace.optimizer.logical.Lists.concat;
 
 import io.millrace.plan.spec.TableColumn;
 import io.millrace.plan.spec.WatermarkDeclaration;
-import io.millrace.planner.flinksql.InlineFunctions;
-import io.millrace.planner.flinksql.KernelModule;
+import io.millrace.planner.functions.InlineFunctions;
+import io.millrace.planner.functions.KernelModule;
+import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.postgres.DefinitionBinder;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
 import io.millrace.planner.postgres.catalog.InlineFunction;
@@ -18,14 +19,15 @@ import io.millrace.planner.text.SqlLexer;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
-import io.millrace.rewrite.FlinkEnvironment;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The functions in SQL and the types that statements of either dialect have defined. */
-final class SqlFunctions {
+public final class SqlFunctions {
     private final FlinkEnvironment flink;
-    private final InlineFunctions functions;
+    private final Function<SqlStatement, InlineFunction> ofFlink;
+    private final InlineFunctions functions = new InlineFunctions();
 
     private final KernelModule kernels = new KernelModule();
 
@@ -33,17 +35,20 @@ final class SqlFunctions {
 
     private PostgresFunctions ofPostgres = PostgresFunctions.NONE;
 
-    SqlFunctions(FlinkEnvironment flink) {
+    /** @param ofFlink reads a definition in Flink's dialect */
+    SqlFunctions(FlinkEnvironment flink, Function<SqlStatement, InlineFunction> ofFlink) {
         this.flink = flink;
-        this.functions = new InlineFunctions(flink);
+        this.ofFlink = ofFlink;
     }
 
-    /** A statement in Flink's dialect with the bodies of functions in place of their calls. */
-    SqlStatement expand(SqlStatement given) {
-        SqlStatement statement = functions.expand(given);
+    public InlineFunctions inline() {
+        return functions;
+    }
+
+    /** Lets Flink's validator know the kernels that a statement names. */
+    public void declareKernels(SqlStatement statement) {
         kernels.declare(statement.tokens(), flink);
         statement.members().forEach(member -> kernels.declare(member.tokens(), flink));
-        return statement;
     }
 
     FlinkCatalog.Session session() {
@@ -98,7 +103,7 @@ final class SqlFunctions {
                     "is defined twice",
                     "Only functions in PostgreSQL's dialect can be overloaded, by the types of their parameters.");
         } else if (definition == null) {
-            addInline(functions.read(statement));
+            addInline(ofFlink.apply(statement));
             ofPostgres = ofPostgres.without(name);
             return;
         }
@@ -150,7 +155,7 @@ final class SqlFunctions {
                 hint);
     }
 
-    UserTypes types() {
+    public UserTypes types() {
         return types;
     }
 

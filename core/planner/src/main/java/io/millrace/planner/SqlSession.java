@@ -9,6 +9,8 @@ import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.analysis.PlannedTables;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.errors.Names;
+import io.millrace.planner.logical.FlinkEnvironment;
+import io.millrace.planner.logical.OuterOrder;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.names.SessionNames;
 import io.millrace.planner.postgres.value.TableText;
@@ -26,8 +28,6 @@ import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlLexer;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
-import io.millrace.rewrite.FlinkEnvironment;
-import io.millrace.rewrite.OuterOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -170,10 +170,6 @@ public final class SqlSession {
                 yield new SqlResult.Done();
             }
         };
-    }
-
-    boolean hasLoadedFlinkPlanner() {
-        return environment.flink().hasLoadedPlanner();
     }
 
     private SqlResult settings() {
@@ -352,24 +348,16 @@ public final class SqlSession {
         // Flink leaves out what stands before the last dot.
         String qualifier = word.substring(0, word.lastIndexOf('.') + 1);
         List<String> all = new ArrayList<>();
-        (isFlink ? flinkHints(text, cursor) : List.<String>of())
+        (isFlink
+                        ? environment
+                                .ofFlink()
+                                .map(flink -> flink.completions(text, cursor))
+                                .orElse(List.of())
+                        : List.<String>of())
                 .forEach(hint -> all.add(hint.startsWith(qualifier) ? hint : qualifier + hint));
         found.removeAll(all);
         all.addAll(found);
         return all;
-    }
-
-    private List<String> flinkHints(String text, int cursor) {
-        try {
-            return Stream.of(environment.flink().getParser().getCompletionHints(text, cursor))
-                    // A default path is never typed.
-                    .map(hint -> hint.replace(Definitions.DEFAULT_PATH, ""))
-                    .toList();
-        } catch (RuntimeException | AssertionError e) {
-            // The text before the cursor is half a statement, and Calcite's advisor gives up on some of these; on one
-            // that is no query, such as DESCRIBE, with an error.
-            return List.of();
-        }
     }
 
     private static Stream<String> columns(Names names, String text) {

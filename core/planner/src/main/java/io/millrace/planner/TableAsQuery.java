@@ -11,7 +11,8 @@ import io.millrace.plan.expression.Literal;
 import io.millrace.planner.analysis.PlanAnalysis;
 import io.millrace.planner.analysis.RowIdentity;
 import io.millrace.planner.collect.CollectTableFactory;
-import io.millrace.planner.flinksql.ViewOrder;
+import io.millrace.planner.logical.BoundOperation;
+import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.tables.ServedCatalog;
 import io.millrace.planner.tables.TableDeclarations;
@@ -20,8 +21,6 @@ import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.SqlWarning;
-import io.millrace.rewrite.BoundOperation;
-import io.millrace.rewrite.FlinkEnvironment;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,10 +57,11 @@ import org.jspecify.annotations.Nullable;
  * {@code CREATE TABLE ... AS}, {@code CREATE MATERIALIZED TABLE} and {@code CREATE MATERIALIZED VIEW}: the table has the columns of the
  * query. Unless it names a connector, it is a maintained table: served, and keyed by what tells the query's rows apart.
  */
-final class TableAsQuery {
+public final class TableAsQuery {
     private static final String CONNECTOR = "connector";
 
-    static final ObjectIdentifier TRIAL = ObjectIdentifier.of("default_catalog", "default_database", "table_as_query");
+    public static final ObjectIdentifier TRIAL =
+            ObjectIdentifier.of("default_catalog", "default_database", "table_as_query");
 
     private final FlinkEnvironment flink;
     private final ServedCatalog served;
@@ -72,7 +72,8 @@ final class TableAsQuery {
      *
      * @param identity null unless it is a maintained table
      */
-    record Insert(ModifyOperation operation, @Nullable RowIdentity identity) {}
+    public record Insert(
+            ModifyOperation operation, @Nullable RowIdentity identity) {}
 
     TableAsQuery(FlinkEnvironment flink, ServedCatalog served, PlanAnalysis analysis) {
         this.analysis = analysis;
@@ -81,7 +82,7 @@ final class TableAsQuery {
     }
 
     /** Whether a maintained table of this query would have to sort it. An order by event time does not count: it delays rows until the watermark, and stays. */
-    boolean wouldSort(SqlStatement statement, CreateTableOperation create, Table query) {
+    public boolean wouldSort(SqlStatement statement, CreateTableOperation create, Table query) {
         return (statement.isMaterialized()
                         || !create.getCatalogTable().getOptions().containsKey(CONNECTOR))
                 && !(create.isIgnoreIfExists()
@@ -95,7 +96,7 @@ final class TableAsQuery {
      * @param names those of a maintained table's columns
      * @param shownBy its default order; empty for none
      */
-    Insert create(
+    public Insert create(
             SqlStatement statement,
             CreateTableOperation written,
             Table query,
@@ -275,7 +276,7 @@ final class TableAsQuery {
         Map<String, String> options = new HashMap<>(declared.getOptions());
         options.put(CONNECTOR, Definitions.SERVED);
         if (!defaultOrder.isEmpty()) {
-            options.putIfAbsent(ViewOrder.OPTION, defaultOrder);
+            options.putIfAbsent(MaintainedTables.ORDER, defaultOrder);
         }
         String comment = declared.getComment();
         CatalogTable table = CatalogTable.newBuilder()

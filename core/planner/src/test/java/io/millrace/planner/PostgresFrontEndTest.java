@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Definitions in PostgreSQL's dialect, which must not need Flink's planner. */
+/** Definitions in PostgreSQL's dialect, without the jar of Flink's planner. */
 class PostgresFrontEndTest {
     private static final String KAFKA =
             " WITH (connector = 'kafka', topic = 't', properties.bootstrap.servers = 'localhost:1', scan.startup.mode = 'earliest-offset', format = 'json');";
@@ -103,7 +103,6 @@ class PostgresFrontEndTest {
                 .compiled()
                 .json();
         assertThat(plan).contains("ReadingMetadata", "WritingMetadata");
-        assertThat(session.hasLoadedFlinkPlanner()).isFalse();
     }
 
     @Test
@@ -115,7 +114,6 @@ class PostgresFrontEndTest {
         assertThat(run("SHOW CREATE TABLE 'order.csv'"))
                 .isEqualTo(new SqlResult.Text(
                         "CREATE TABLE \"order\" (\n  n integer\n) WITH (\n  connector = 'datagen'\n);"));
-        assertThat(session.hasLoadedFlinkPlanner()).isFalse();
     }
 
     @Test
@@ -135,17 +133,14 @@ class PostgresFrontEndTest {
                 .containsExactly("drawn");
         assertThat(rows("CREATE DATABASE other; USE other; SHOW TABLES")).isEmpty();
         assertThat(session.complete("SELECT date_tr", 14, SqlDialect.POSTGRES)).containsExactly("date_trunc");
-        assertThat(session.hasLoadedFlinkPlanner()).isFalse();
     }
 
     @Test
-    void flinksDialectReadsSuchATableAndFilesNamedLikeKeywords() {
-        run(EVENTS);
-        String flink = "SET 'table.sql-dialect' = 'flink';";
-
-        assertThat(columns(flink + "SELECT twice, `offset` FROM events")).containsExactly("twice INT", "offset BIGINT");
-        assertThat(columns(flink + "SELECT * FROM 'order.csv'")).containsExactly("n INT");
-        assertThat(session.hasLoadedFlinkPlanner()).isTrue();
+    void flinksDialectNamesTheLibraryThatItNeeds() {
+        assertThatThrownBy(() -> run("SET 'table.sql-dialect' = 'flink';\nCREATE VIEW one AS SELECT 1 AS n"))
+                .hasMessageStartingWith("test.sql:2:1")
+                .isInstanceOfSatisfying(
+                        SqlError.class, error -> assertThat(error.hint()).contains("millrace install flink-sql"));
     }
 
     @ParameterizedTest
@@ -165,6 +160,5 @@ class PostgresFrontEndTest {
                 .isInstanceOf(SqlError.class)
                 .hasMessageStartingWith("test.sql:1:")
                 .hasMessageContaining(message);
-        assertThat(session.hasLoadedFlinkPlanner()).isFalse();
     }
 }

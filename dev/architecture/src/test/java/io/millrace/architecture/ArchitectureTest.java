@@ -107,7 +107,7 @@ class ArchitectureTest {
     void noPackageOfThePlannerHasMoreThanFortyFiles() {
         Map<String, Long> files = Product.CLASSES.stream()
                 .filter(type -> type.isTopLevelClass()
-                        && type.getName().matches("io\\.millrace\\.(planner|optimizer|rewrite)\\..*"))
+                        && type.getName().matches("io\\.millrace\\.(planner|optimizer|flinksql)\\..*"))
                 .collect(Collectors.groupingBy(type -> type.getPackageName(), Collectors.counting()));
         assertThat(files)
                 .isNotEmpty()
@@ -125,7 +125,7 @@ class ArchitectureTest {
                 .filteredOn(module -> Stream.concat(module.dependencies().stream(), module.testDependencies().stream())
                         .anyMatch("flink-table-planner_2.12"::equals))
                 .extracting(MavenModule::folder)
-                .containsExactly("core/rewrite", "dev/conformance");
+                .containsExactly("core/flink-sql", "dev/conformance");
     }
 
     @Test

@@ -4,7 +4,7 @@ import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.OnOverflow;
 import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.rewrite.Rewrites;
+import io.millrace.planner.logical.Rewrites;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;

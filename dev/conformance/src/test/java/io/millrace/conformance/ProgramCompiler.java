@@ -11,7 +11,7 @@ import io.millrace.plan.OnOverflow;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.json.PlanWriter;
 import io.millrace.planner.NativePlanner;
-import io.millrace.rewrite.Rewrites;
+import io.millrace.planner.logical.Rewrites;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

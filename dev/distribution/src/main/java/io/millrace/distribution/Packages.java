@@ -44,7 +44,9 @@ public final class Packages {
         Path app = root.resolve("app/target");
         List<OptionalLibrary> optional = ProgramLibraries.prepare(
                 app.resolve("lib"), DependencyGraph.read(app.resolve("dependencies.json")), lib);
-        List<PackedFile> program = program(lib);
+        // A project of an earlier release needs Flink's dialect at its first start.
+        List<PackedFile> program =
+                concat(program(lib), ProgramLibraries.installed("flink-sql", app.resolve("lib"), optional));
         // Only the portable archive leaves DuckDB to `millrace install`.
         List<PackedFile> sql = ProgramLibraries.installed("sql", app.resolve("lib"), optional);
         List<PackedFile> withSql = concat(program, sql);

@@ -9,6 +9,7 @@ import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.json.PlanDocument;
 import io.millrace.plan.spec.CatalogTable;
+import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.tables.ServedCatalog;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,8 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.flink.table.api.internal.TableEnvironmentInternal;
-import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
@@ -25,17 +24,18 @@ import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.connector.source.ScanTableSource;
 import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.factories.FactoryUtil;
+import org.apache.flink.table.module.Module;
 import org.apache.flink.table.runtime.connector.source.ScanRuntimeProviderContext;
 import org.apache.flink.types.RowKind;
 
 /** Reads a plan as the engine will run it, and asks Flink's sources what the plan does not say about them. */
 public final class PlanAnalysis {
-    private final TableEnvironmentInternal flink;
+    private final FlinkEnvironment flink;
     private final ServedCatalog catalog;
     private final Supplier<ClassLoader> classLoader;
 
     /** @param classLoader sees the jars that the script has added so far */
-    public PlanAnalysis(TableEnvironmentInternal flink, ServedCatalog catalog, Supplier<ClassLoader> classLoader) {
+    public PlanAnalysis(FlinkEnvironment flink, ServedCatalog catalog, Supplier<ClassLoader> classLoader) {
         this.flink = flink;
         this.catalog = catalog;
         this.classLoader = classLoader;
@@ -105,14 +105,9 @@ public final class PlanAnalysis {
         if (table == null || !(table.getResolvedTable() instanceof ResolvedCatalogTable resolved)) {
             return Optional.empty();
         }
-        DynamicTableSourceFactory ofCatalog = table.getCatalog()
-                .flatMap(Catalog::getFactory)
-                .filter(DynamicTableSourceFactory.class::isInstance)
-                .map(DynamicTableSourceFactory.class::cast)
-                .orElse(null);
         try {
             DynamicTableSource source = FactoryUtil.createDynamicTableSource(
-                    ofCatalog,
+                    flink.factory(table.getCatalog(), DynamicTableSourceFactory.class, Module::getTableSourceFactory),
                     identifier,
                     definition == null ? resolved : resolved.copy(definition.options()),
                     Map.of(),

@@ -14,12 +14,16 @@ import io.millrace.plan.TemporalJoin;
 import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.changelog.Recursions;
 import io.millrace.plan.spec.AggregateCall;
+import io.millrace.planner.result.MaintainedTables;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.QueryText;
 import io.millrace.planner.text.SqlPosition;
+import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.SqlWarning;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -184,5 +188,20 @@ public final class PlanWarnings {
         }
         endlessSources.put(node.id(), source);
         return source;
+    }
+
+    /** Warns about the columns of a served table that are hidden although they are not part of its key. */
+    public static List<SqlWarning> ofColumns(PlannedTable table, QueryText text) {
+        return table.columns().stream()
+                .map(PlannedTable.Column::name)
+                .filter(name ->
+                        MaintainedTables.isHidden(name) && !table.primaryKey().contains(name))
+                .map(name -> new SqlWarning(
+                        SqlWarning.Kind.HIDDEN_COLUMN,
+                        text.find(Set.of(SqlToken.quoted(name).toUpperCase(Locale.ROOT)), List.of()),
+                        "Column '" + name + "' of table '" + table.name()
+                                + "' starts with $, so HTTP, the SQL port and the page do not show it",
+                        "Give it another name with AS."))
+                .toList();
     }
 }

@@ -6,7 +6,6 @@ import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.optimizer.logical.Place;
 import io.millrace.optimizer.logical.PlanningException;
-import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.QueryText;
 import io.millrace.planner.text.SqlError;
@@ -17,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,21 +30,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ErrorTranslation {
 
-    private static final Pattern SPAN =
-            Pattern.compile("(?s)From line (\\d+), column (\\d+) to line (\\d+), column (\\d+): (.*)");
-    private static final Pattern POINT = Pattern.compile("(?s)At line (\\d+), column (\\d+): (.*)");
-    private static final Pattern TRAILING_POINT = Pattern.compile("(?s)(.*?),? at line (\\d+), column (\\d+)\\.?(.*)");
     private static final Pattern TYPES_DIFFER =
             Pattern.compile("(?s)Column types of query result and sink for '(.*?)' do not match\\.\\s*Cause: (.*?)\\s*"
                     + "Query schema:\\s*(.*?)\\s*Sink schema:\\s*(.*)");
 
     private static final Pattern NO_TARGET = Pattern.compile("(?s)Cannot find table '(.*?)' in any of the catalogs.*");
-
-    private static final Pattern ENFORCED_KEY =
-            Pattern.compile("(?s)Flink doesn't support ENFORCED mode for (PRIMARY KEY|UNIQUE) constraint.*");
-
-    private static final Pattern EXTRA_AGGREGATE_CALL =
-            Pattern.compile("(?s)Invalid function call:\\s*(\\$[\\w:]+)(\\(.*\\)).*");
 
     /** The names that a message speaks of: quoted, in brackets, called a function, or dotted. */
     private static final Pattern NAMED = Pattern.compile("'([^']+)'|\\[([^]]+)]|function (\\w+)|(\\w+(?:\\.\\w+)+)");
@@ -54,15 +43,23 @@ public final class ErrorTranslation {
     private final OptionErrors options;
     private final Map<String, SqlStatement> declarations;
 
-    private final BiFunction<PlanningException, SqlStatement, Optional<Place>> places;
+    private final Supplier<Optional<OfDialect>> dialect;
 
-    /** @param places finds the place of a refusal that has none */
+    /** The errors of a front end whose own failures have no place. */
+    public interface OfDialect {
+        Optional<Place> placeOf(PlanningException refusal, SqlStatement statement);
+
+        /** @param messages those of the failure and its causes */
+        Optional<SqlError> translate(List<String> messages, SqlStatement statement, Throwable failure);
+    }
+
+    /** @param dialect is empty until a statement has used such a front end */
     public ErrorTranslation(
             Names names,
             Map<String, SqlStatement> declarations,
             Map<String, SqlStatement> models,
-            BiFunction<PlanningException, SqlStatement, Optional<Place>> places) {
-        this.places = places;
+            Supplier<Optional<OfDialect>> dialect) {
+        this.dialect = dialect;
         this.names = names;
         this.declarations = declarations;
         this.options = new OptionErrors(declarations, models);
@@ -76,7 +73,8 @@ public final class ErrorTranslation {
         if (failure instanceof SqlError known) {
             return known;
         } else if (failure instanceof PlanningException refusal) {
-            Optional<Place> found = refusal.place().or(() -> places.apply(refusal, statement));
+            Optional<Place> found =
+                    refusal.place().or(() -> dialect.get().flatMap(errors -> errors.placeOf(refusal, statement)));
             if (found.map(place -> place.error(refusal)).orElse(null) instanceof SqlError placed) {
                 return placed;
             }
@@ -92,13 +90,9 @@ public final class ErrorTranslation {
                     passing);
         }
         List<String> messages = messages(failure);
-        return SyntaxErrors.translate(messages, statement, failure)
-                .or(() -> enforcedKey(messages, statement, failure))
-                .or(() -> options.translate(messages, statement, failure))
+        return options.translate(messages, statement, failure)
                 .or(() -> inserted(messages, statement, failure))
-                .or(() -> extraAggregate(messages, statement, failure))
-                .or(() -> PlannerErrors.translate(messages, new QueryText(statement, declarations.values()), failure))
-                .or(() -> placed(messages, statement, failure))
+                .or(() -> dialect.get().flatMap(errors -> errors.translate(messages, statement, failure)))
                 .orElseGet(() -> unplaced(failure, messages, statement));
     }
 
@@ -128,45 +122,6 @@ public final class ErrorTranslation {
         return messages;
     }
 
-    /** Wrong arguments of an {@link ExtraAggregate}, without the name that the planner knows it by. */
-    private static Optional<SqlError> extraAggregate(List<String> messages, SqlStatement statement, Throwable failure) {
-        return messages.stream()
-                .map(EXTRA_AGGREGATE_CALL::matcher)
-                .filter(call ->
-                        call.matches() && ExtraAggregate.parse(call.group(1)).isPresent())
-                .findFirst()
-                .map(call -> at(
-                        statement,
-                        statement
-                                .identifier(call.group(1))
-                                .orElse(statement.tokens().get(0)),
-                        withoutStop(messages.get(messages.size() - 1)),
-                        "It was given " + call.group(2) + ".",
-                        failure));
-    }
-
-    /** {@code PRIMARY KEY (id)} as every database takes it. */
-    private static Optional<SqlError> enforcedKey(List<String> messages, SqlStatement statement, Throwable failure) {
-        if (messages.stream().noneMatch(message -> ENFORCED_KEY.matcher(message).matches())) {
-            return Optional.empty();
-        }
-        List<SqlToken> tokens = statement.tokens();
-        SqlToken place = tokens.get(0);
-        for (int i = 0; i < tokens.size(); i++) {
-            boolean isKey = tokens.get(i).isWord("UNIQUE")
-                    || (tokens.get(i).isWord("KEY") && tokens.get(i - 1).isWord("PRIMARY"));
-            if (isKey) {
-                place = tokens.get(i);
-            }
-        }
-        return Optional.of(at(
-                statement,
-                place,
-                "Keys are not enforced, and the table must declare that",
-                "Write NOT ENFORCED after it: PRIMARY KEY (id) NOT ENFORCED.",
-                failure));
-    }
-
     /** Errors about the pair of a query and the table it writes. */
     private Optional<SqlError> inserted(List<String> messages, SqlStatement statement, Throwable failure) {
         for (String message : messages) {
@@ -189,53 +144,6 @@ public final class ErrorTranslation {
             }
         }
         return Optional.empty();
-    }
-
-    /** Errors with a place of Calcite's in the message. */
-    private Optional<SqlError> placed(List<String> messages, SqlStatement statement, Throwable failure) {
-        for (String message : messages) {
-            Matcher span = SPAN.matcher(message);
-            if (span.matches()) {
-                SqlPosition position =
-                        statement.position(number(span, 1), number(span, 2), number(span, 3), number(span, 4));
-                return Optional.of(explain(span.group(5), position, statement, failure));
-            }
-            Matcher point = POINT.matcher(message);
-            if (point.matches()) {
-                SqlPosition position = wordAt(statement, number(point, 1), number(point, 2));
-                return Optional.of(explain(point.group(3), position, statement, failure));
-            }
-            Matcher trailing = TRAILING_POINT.matcher(message);
-            if (trailing.matches()) {
-                SqlPosition position = wordAt(statement, number(trailing, 2), number(trailing, 3));
-                String rest = trailing.group(4).strip();
-                return Optional.of(error(
-                        ErrorCode.SQL,
-                        statement,
-                        position,
-                        trailing.group(1).strip(),
-                        rest.isEmpty() ? null : rest,
-                        failure));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private SqlError explain(String message, SqlPosition position, SqlStatement statement, Throwable failure) {
-        SemanticErrors.Explanation explanation = new SemanticErrors(names, statement).explain(message);
-        return error(ErrorCode.SQL, statement, position, explanation.reason(), explanation.hint(), failure);
-    }
-
-    /** The word that begins at a line and column. */
-    private static SqlPosition wordAt(SqlStatement statement, int line, int column) {
-        SqlPosition start = statement.position(line, column, line, column);
-        for (SqlToken token : statement.tokens()) {
-            SqlPosition position = statement.position(token);
-            if (position.offset() == start.offset()) {
-                return position;
-            }
-        }
-        return start;
     }
 
     /**
@@ -296,12 +204,12 @@ public final class ErrorTranslation {
         return expected.matches() ? "One of " + expected.group(1) + "." : withoutStop(message) + ".";
     }
 
-    static SqlError at(
+    public static SqlError at(
             SqlStatement statement, SqlToken place, String reason, @Nullable String hint, Throwable failure) {
         return error(ErrorCode.SQL, statement, statement.position(place), reason, hint, failure);
     }
 
-    static SqlError error(
+    public static SqlError error(
             ErrorCode code,
             SqlStatement statement,
             SqlPosition position,
@@ -329,12 +237,12 @@ public final class ErrorTranslation {
         return blank < 0 ? text : text.substring(0, blank);
     }
 
-    static String withoutStop(String text) {
+    public static String withoutStop(String text) {
         String stripped = text.strip();
         return stripped.endsWith(".") ? stripped.substring(0, stripped.length() - 1) : stripped;
     }
 
-    static int number(Matcher matcher, int group) {
+    public static int number(Matcher matcher, int group) {
         return Integer.parseInt(matcher.group(group));
     }
 }

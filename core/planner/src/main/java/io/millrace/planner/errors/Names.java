@@ -38,7 +38,7 @@ public final class Names {
     }
 
     /** Columns of every table that a statement names, and the aliases it gives with AS. */
-    Set<String> columnsIn(SqlStatement statement) {
+    public Set<String> columnsIn(SqlStatement statement) {
         return columnsNamedBy(statement.tokens());
     }
 
@@ -63,7 +63,7 @@ public final class Names {
     }
 
     /** Columns of a table of the current database; empty where there is no such table. */
-    List<String> columnsOf(String table) {
+    public List<String> columnsOf(String table) {
         return columnsOf(String.valueOf(environment.getCurrentDatabase()), table);
     }
 

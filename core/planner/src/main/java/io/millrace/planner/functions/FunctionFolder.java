@@ -3,7 +3,6 @@ package io.millrace.planner.functions;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SourceFiles;

@@ -1,6 +1,5 @@
 package io.millrace.planner.functions;
 
-import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.UserTypes;

@@ -21,6 +21,9 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 
 /** How one script reads a served table that another one writes.  Does not load Flink's planner. */
 public final class MaintainedTables {
+    /** The option that has the order in which a table's rows are shown. */
+    public static final String ORDER = "default-order";
+
     private MaintainedTables() {}
 
     /**

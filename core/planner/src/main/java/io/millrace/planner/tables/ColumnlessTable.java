@@ -11,9 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.flink.table.api.ValidationException;
-import org.apache.flink.table.types.logical.RowType;
-import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 
 /** A {@code CREATE TABLE} that has options but no columns, at most a watermark or a key. Its columns may be inferred from its data. */
 public final class ColumnlessTable {
@@ -72,20 +69,6 @@ public final class ColumnlessTable {
         } catch (MillraceException e) {
             throw new SqlError(
                     e.code(), statement.file(), statement.position(name), String.valueOf(e.getMessage()), e.hint(), e);
-        }
-    }
-
-    /** The same as a row. */
-    Optional<RowType> row(FileTables tables) {
-        try {
-            return columns(tables).map(text ->
-                    (RowType) LogicalTypeParser.parse("ROW<" + text + ">", ColumnlessTable.class.getClassLoader()));
-        } catch (ValidationException e) {
-            throw SqlError.in(
-                    statement,
-                    name,
-                    "The columns that were inferred for this table cannot be read: " + e.getMessage(),
-                    "Declare them.");
         }
     }
 

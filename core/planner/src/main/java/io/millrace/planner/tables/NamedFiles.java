@@ -2,25 +2,27 @@ package io.millrace.planner.tables;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
 import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
-import io.millrace.rewrite.FlinkEnvironment;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogDatabaseImpl;
 import org.apache.flink.table.catalog.CatalogManager;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.UnresolvedIdentifier;
 import org.apache.flink.table.operations.ddl.CreateDatabaseOperation;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 
 /**
  * Declares the files that statements name. Each becomes a table, whose name is as long as the string in its place, so that
@@ -78,7 +80,18 @@ public final class NamedFiles {
 
     /** The columns of a table that is declared without any; empty for any other, and if they cannot be inferred. */
     public Optional<RowType> inferredColumns(SqlStatement statement) {
-        return ColumnlessTable.of(statement).flatMap(table -> table.row(files));
+        try {
+            return ColumnlessTable.of(statement)
+                    .flatMap(table -> table.columns(files))
+                    .map(text ->
+                            (RowType) LogicalTypeParser.parse("ROW<" + text + ">", NamedFiles.class.getClassLoader()));
+        } catch (ValidationException e) {
+            throw SqlError.in(
+                    statement,
+                    statement.definedPath().orElseThrow().last(),
+                    "The columns that were inferred for this table cannot be read: " + e.getMessage(),
+                    "Declare them.");
+        }
     }
 
     /** @throws SqlError at the name, if the file cannot be a table */

@@ -1,11 +1,11 @@
 package io.millrace.planner.tables;
 
 import io.millrace.optimizer.build.Relation;
+import io.millrace.planner.logical.BoundOperation;
+import io.millrace.planner.logical.FlinkEnvironment;
+import io.millrace.planner.logical.SourceTables;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.text.Definitions;
-import io.millrace.rewrite.BoundOperation;
-import io.millrace.rewrite.FlinkEnvironment;
-import io.millrace.rewrite.SourceTables;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

@@ -32,7 +32,6 @@ import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
@@ -448,16 +447,18 @@ public final class OfflineProject {
         session.know(catalog.definitions());
         for (SqlStatement view : views) {
             StatementNames.subject(view)
-                    .ifPresent(name -> describe(session, name)
+                    .ifPresent(name -> describe(session, name, view.dialect())
                             .filter(error -> unchecked.contains(view.position()))
                             .ifPresent(error -> addError(error, name.position())));
         }
     }
 
     /** Returns the error in the definition of a view, if it has one. */
-    private static Optional<SqlError> describe(SqlSession session, StatementNames.Mention view) {
-        Script describe =
-                Script.of("check", "DESCRIBE " + SqlToken.quoted(view.name().text()));
+    private static Optional<SqlError> describe(SqlSession session, StatementNames.Mention view, SqlDialect dialect) {
+        Script describe = Script.read(
+                List.of(new SqlFile(
+                        "check", "DESCRIBE " + dialect.quoted(view.name().text()))),
+                dialect.asVariables());
         try {
             session.execute(describe.statements().get(0));
             return Optional.empty();

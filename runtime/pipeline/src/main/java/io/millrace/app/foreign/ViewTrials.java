@@ -10,7 +10,7 @@ import io.millrace.connect.feed.ForeignSchema.View;
 import io.millrace.data.MillraceException;
 import io.millrace.operators.Volatility;
 import io.millrace.plan.Calc;
-import io.millrace.planner.ClientDdl;
+import io.millrace.planner.Readers;
 import io.millrace.planner.analysis.FrozenClocks;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.postgres.syntax.Query;
@@ -157,7 +157,7 @@ final class ViewTrials {
         for (String name : names) {
             String path = plain.contains(name) ? "reader_of_" + name + ProjectFiles.ENDING : path(name);
             if (plain.contains(name)) {
-                trial.put(path, "SET '" + SqlDialect.KEY + "' = 'flink';\n" + ClientDdl.readerOf(name));
+                trial.put(path, Readers.of(name, SqlDialect.POSTGRES));
             }
             byPath.put(path, name);
             errors.remove(name);

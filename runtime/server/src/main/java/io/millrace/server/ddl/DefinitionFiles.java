@@ -10,6 +10,7 @@ import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.ClientText;
 import io.millrace.planner.Planner;
+import io.millrace.planner.Readers;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
@@ -344,7 +345,7 @@ final class DefinitionFiles {
                     .checkSyntax(
                             Objects.requireNonNull(catalog.fileOf(definition).script()));
             Planner.checkSource(definition, factory.plans().runtime().plannerOptions());
-            var unused = ClientDdl.callerOf(definition.create())
+            var unused = Readers.calling(definition.create())
                     .map(caller -> DefinedRelations.planStatement(factory.plans(), catalog, caller));
             return null;
         }
@@ -354,7 +355,7 @@ final class DefinitionFiles {
                 .orElseGet(() -> DefinedRelations.planStatement(
                         factory.plans(),
                         catalog,
-                        ClientDdl.readerOf(nameOf(definition)),
+                        Readers.of(nameOf(definition), definition.create().dialect()),
                         files.draft().dropped.keySet()));
     }
 

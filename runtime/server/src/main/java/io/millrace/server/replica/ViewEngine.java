@@ -5,14 +5,15 @@ import io.millrace.app.pipeline.QueryScan;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.ClientDdl;
+import io.millrace.planner.Readers;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
-import io.millrace.planner.text.SqlToken;
-import io.millrace.serve.table.TableColumn;
+import io.millrace.planner.text.SqlStatement;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Scannable;
@@ -20,10 +21,9 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
 import org.apache.flink.table.api.ValidationException;
-import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.jspecify.annotations.Nullable;
 
@@ -47,12 +47,22 @@ final class ViewEngine implements AutoCloseable {
 
     /** @param definitions a script that creates the view over the tables */
     synchronized PlannedScript plan(String view, String definitions, List<TableDescriptor> tables) {
-        String script = tables.stream().map(ViewEngine::declaration).collect(Collectors.joining())
-                + definitions
-                + ClientDdl.readerOf(view);
         try {
-            ClientDdl.requirePlain(new SqlFile(view, script.replace(SqlDialect.MARK, " ")));
-            return runtime().plan(Script.of(view, script));
+            ClientDdl.requirePlain(new SqlFile(view, definitions.replace(SqlDialect.MARK, " ")));
+            List<SqlStatement> statements =
+                    new ArrayList<>(tables.stream().map(ViewEngine::declaration).toList());
+            statements.addAll(Script.of(view, definitions).statements());
+            SqlDialect dialect = statements.getLast().dialect();
+            statements.addAll(
+                    Script.of("a reader of " + view, Readers.of(view, dialect)).statements());
+            return runtime()
+                    .plan(new Script(
+                            statements.stream()
+                                    .map(SqlStatement::file)
+                                    .distinct()
+                                    .toList(),
+                            Map.of(),
+                            statements));
         } catch (MillraceException | ValidationException e) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED,
@@ -61,20 +71,25 @@ final class ViewEngine implements AutoCloseable {
         }
     }
 
-    private static String declaration(TableDescriptor table) {
-        List<String> elements = new ArrayList<>();
-        for (TableColumn column : table.storedColumns()) {
-            // Parsed, so that a forged type cannot add SQL.
-            LogicalType type = LogicalTypeParser.parse(column.type(), ClassLoader.getPlatformClassLoader());
-            elements.add(SqlToken.quoted(column.name()) + " " + type.asSerializableString()
-                    + (type.isNullable() && table.primaryKey().contains(column.name()) ? " NULL" : ""));
-        }
-        if (!table.appendOnly()) {
-            elements.add("PRIMARY KEY (" + MaintainedTables.quoted(table.primaryKey()) + ") NOT ENFORCED");
-        }
-        return "CREATE TABLE " + SqlToken.quoted(table.name()) + " (" + String.join(", ", elements)
-                + ") WITH ('connector' = " + SqlToken.literal(Definitions.SERVED) + ", 'topic' = "
-                + SqlToken.literal(table.topic()) + ");\n";
+    private static SqlStatement declaration(TableDescriptor table) {
+        List<PlannedTable.Column> columns = table.storedColumns().stream()
+                .map(column -> new PlannedTable.Column(
+                        column.name(),
+                        // Parsed, so that a forged type cannot add SQL.
+                        LogicalTypeParser.parse(column.type(), ClassLoader.getPlatformClassLoader())
+                                .asSerializableString(),
+                        PlannedTable.Kind.PHYSICAL,
+                        null))
+                .toList();
+        return MaintainedTables.statement(new PlannedTable(
+                Definitions.DEFAULT_PATH + table.name(),
+                table.name(),
+                false,
+                columns,
+                table.appendOnly() ? List.of() : table.primaryKey(),
+                Map.of("connector", Definitions.SERVED, "topic", table.topic()),
+                true,
+                false));
     }
 
     Scannable.Scan open(PlannedScript query, TableDescriptor columns, ProjectRelations.Reader reader) {

@@ -3,7 +3,6 @@ package io.millrace.server.running;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
-import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.SqlStatement;
@@ -115,7 +114,7 @@ public final class DeclaredReceivers implements AutoCloseable {
             return;
         }
         try {
-            PlannedTable table = DefinedRelations.planStatement(factory.plans(), catalog, ClientDdl.readerOf(name))
+            PlannedTable table = DefinedRelations.plan(factory.plans(), catalog, name)
                     .sources()
                     .get(0);
             running.put(

@@ -4,7 +4,6 @@ import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.Topics;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.tables.RetentionOption;
@@ -98,7 +97,7 @@ public final class DeclaredRetentions {
 
     private List<String> topicsOf(ProjectCatalog catalog, String name) {
         if (!planned.containsKey(name)) {
-            DefinedRelations.planStatement(factory.plans(), catalog, ClientDdl.readerOf(name)).sources().stream()
+            DefinedRelations.plan(factory.plans(), catalog, name).sources().stream()
                     .filter(source -> source.name().equals(name))
                     .forEach(source -> planned.put(name, source));
         }

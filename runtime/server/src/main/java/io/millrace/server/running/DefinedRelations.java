@@ -12,6 +12,7 @@ import io.millrace.optimizer.build.Relation;
 import io.millrace.plan.type.Kind;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.ReadDefinitions;
+import io.millrace.planner.Readers;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.RelationInputs;
@@ -19,6 +20,7 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.EditableSyntax;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.serve.rights.UserRights;
@@ -243,7 +245,10 @@ public final class DefinedRelations implements ProjectRelations {
 
     /** Plans a query for all rows of a table or view. */
     public static PlannedScript plan(ProjectPlans plans, ProjectCatalog catalog, String name) {
-        return planStatement(plans, catalog, ClientDdl.readerOf(name));
+        boolean isFlink = catalog.definitions().relations().stream()
+                .anyMatch(each ->
+                        each.place().name().text().equals(name) && each.create().dialect() == SqlDialect.FLINK);
+        return planStatement(plans, catalog, Readers.of(name, isFlink ? SqlDialect.FLINK : SqlDialect.POSTGRES));
     }
 
     /** Plans a statement as if it were a file of the project. */
@@ -335,7 +340,7 @@ public final class DefinedRelations implements ProjectRelations {
                     "An operator can create a view of it.");
         }
         try {
-            String script = ClientDdl.readerOf(query, path, zone);
+            String script = Readers.of(query, path, zone);
             if (now.queries().size() > MAX_KEPT_QUERIES) {
                 now.queries().clear();
             }

@@ -12,7 +12,6 @@ import io.millrace.data.MillraceException;
 import io.millrace.engine.run.Alignment;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.plan.OnChange;
-import io.millrace.planner.ClientDdl;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedScript;
@@ -348,8 +347,7 @@ public final class ProjectPipelineFactory implements PipelineFactory {
                         && StatementNames.option(table.create(), "topic").isPresent()) {
                     topics.create(
                             name,
-                            DefinedRelations.planStatement(plans, catalog, ClientDdl.readerOf(tableName))
-                                    .sources());
+                            DefinedRelations.plan(plans, catalog, tableName).sources());
                 }
             }
         } catch (MillraceException | BrokerException e) {

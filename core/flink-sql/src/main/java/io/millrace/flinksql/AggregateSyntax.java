@@ -1,0 +1,217 @@
+package io.millrace.flinksql;
+
+import io.millrace.plan.spec.ExtraAggregate;
+import io.millrace.plan.spec.SortField;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementEdits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.flink.table.api.TableEnvironment;
+
+/**
+ * Rewrites the calls of aggregate functions that Flink lacks, as calls of one that it has or of an {@link ExtraAggregate}. The sort keys of
+ * {@code ORDER BY} and {@code WITHIN GROUP} become arguments. All other text keeps its place in the file.
+ */
+final class AggregateSyntax {
+    private static final Set<String> SYNONYMS =
+            Set.of("BOOL_AND", "BOOL_OR", "EVERY", "APPROX_COUNT_DISTINCT", "MEDIAN", "STRING_AGG");
+
+    /** After any other word, a name and a parenthesis are a table with its columns. */
+    private static final Set<String> BEFORE_EXPRESSION = Set.of(
+            "SELECT",
+            "DISTINCT",
+            "ALL",
+            "AND",
+            "OR",
+            "NOT",
+            "CASE",
+            "WHEN",
+            "THEN",
+            "ELSE",
+            "HAVING",
+            "QUALIFY",
+            "MEASURES",
+            "BY",
+            "BETWEEN",
+            "LIKE",
+            "FROM",
+            "FOR",
+            "IN",
+            "VALUE",
+            "PLACING");
+
+    private final ExtraAggregateModule module;
+    private final SqlStatement statement;
+    private final List<SqlToken> tokens;
+
+    private final StatementEdits edits;
+
+    private AggregateSyntax(SqlStatement statement, ExtraAggregateModule module) {
+        this.module = module;
+        this.statement = statement;
+        this.tokens = statement.tokens();
+        this.edits = new StatementEdits(statement);
+    }
+
+    /** A function that the user has declared under one of these names takes precedence. */
+    public static SqlStatement rewrite(
+            TableEnvironment environment, ExtraAggregateModule module, SqlStatement statement) {
+        AggregateSyntax syntax = new AggregateSyntax(statement, module);
+        boolean isInQuery = false;
+        for (int at = 0; at < syntax.tokens.size(); at++) {
+            SqlToken token = syntax.tokens.get(at);
+            if (isInQuery
+                    && syntax.isCall(at)
+                    && Stream.of(environment.listUserDefinedFunctions()).noneMatch(token::isWord)) {
+                syntax.rewriteCall(at);
+            }
+            isInQuery |= token.isWord("SELECT");
+        }
+        if (!syntax.edits.hasInsertions()) {
+            return statement;
+        }
+        return syntax.edits
+                .result()
+                .withMembers(statement.members().stream()
+                        .map(member -> rewrite(environment, module, member))
+                        .toList());
+    }
+
+    private boolean isCall(int at) {
+        if (tokens.get(at).kind() != SqlToken.Kind.WORD || !isSymbol(at + 1, "(")) {
+            return false;
+        }
+        SqlToken before = tokens.get(at - 1);
+        boolean isExpression = before.kind() == SqlToken.Kind.WORD
+                ? BEFORE_EXPRESSION.contains(name(at - 1))
+                : before.kind() == SqlToken.Kind.SYMBOL && !before.isSymbol(".") && !before.isSymbol(")");
+        if (!isExpression
+                || !(SYNONYMS.contains(name(at))
+                        || ExtraAggregate.Kind.named(name(at)).isPresent())) {
+            return false;
+        }
+        int close = find(at + 2, token -> false);
+        return close < tokens.size() && !(isWord(close + 1, "AS") && isSymbol(close + 2, "("));
+    }
+
+    private void rewriteCall(int at) {
+        int first = isWord(at + 2, "DISTINCT") || isWord(at + 2, "ALL") ? at + 3 : at + 2;
+        int close = find(first, token -> false);
+        switch (name(at)) {
+            case "BOOL_AND", "EVERY", "BOOL_OR" -> {
+                edits.replace(at, name(at).equals("BOOL_OR") ? "MAX" : "MIN");
+                edits.insertBefore(first, " TRUE AND (");
+                edits.insertBefore(close, ")");
+            }
+            case "APPROX_COUNT_DISTINCT" -> {
+                edits.replace(at, "COUNT");
+                edits.insertBefore(first, first == at + 2 ? "DISTINCT " : "");
+            }
+            case "MEDIAN" -> {
+                rename(at, ExtraAggregate.Kind.PERCENTILE_CONT, List.of(new SortField(0, true, false)));
+                edits.insertBefore(first, " 0.5, ");
+            }
+            case "STRING_AGG" -> rewriteOrdered(at, ExtraAggregate.Kind.LISTAGG, first, close);
+            default -> rewriteOrdered(at, ExtraAggregate.Kind.valueOf(name(at)), first, close);
+        }
+    }
+
+    private void rewriteOrdered(int at, ExtraAggregate.Kind kind, int first, int close) {
+        boolean isWithinGroup = isWord(close + 1, "WITHIN") && isWord(close + 2, "GROUP") && isSymbol(close + 3, "(");
+        int order = isWithinGroup ? close + 4 : find(first, token -> token.isWord("ORDER"));
+        boolean isOrdered = isWord(order, "ORDER") && isWord(order + 1, "BY");
+        boolean collects = kind == ExtraAggregate.Kind.ARRAY_AGG || kind == ExtraAggregate.Kind.LISTAGG;
+        boolean isPercentile =
+                kind == ExtraAggregate.Kind.PERCENTILE_CONT || kind == ExtraAggregate.Kind.PERCENTILE_DISC;
+        if (isOrdered && (collects || isPercentile || kind == ExtraAggregate.Kind.MODE)) {
+            edits.blank(isWithinGroup ? close : order, order + 2);
+            edits.insertBefore(order, first == close ? "" : ",");
+            rename(at, kind, sortKeys(at, first, order + 2));
+        } else if (isPercentile) {
+            throw SqlError.in(
+                    statement,
+                    tokens.get(at),
+                    kind + " needs a value to order by",
+                    "Write " + kind + "(0.9) WITHIN GROUP (ORDER BY x).");
+        } else if (kind == ExtraAggregate.Kind.MODE) {
+            rename(at, kind, List.of(new SortField(0, true, false)));
+        } else if (!collects) {
+            rename(at, kind, List.of());
+        } else if (name(at).equals("STRING_AGG")) {
+            edits.replace(at, "LISTAGG");
+        }
+    }
+
+    /** Reads the sort keys from a token on, and leaves only their expressions. NULL is the smallest value by default, as elsewhere. */
+    private List<SortField> sortKeys(int call, int firstArgument, int from) {
+        List<SortField> keys = new ArrayList<>();
+        for (int start = from; start == from || isSymbol(start - 1, ","); ) {
+            int next = find(start, token -> token.isSymbol(","));
+            boolean placesNulls = isWord(next - 2, "NULLS") && (isWord(next - 1, "FIRST") || isWord(next - 1, "LAST"));
+            int end = placesNulls ? next - 2 : next;
+            boolean isDescending = isWord(end - 1, "DESC");
+            end -= isDescending || isWord(end - 1, "ASC") ? 1 : 0;
+            edits.blank(Math.min(end, next), next);
+            if (isWord(call + 2, "DISTINCT") && start < end) {
+                checkDistinctKey(firstArgument, start, end);
+            }
+            keys.add(new SortField(keys.size(), !isDescending, placesNulls ? isWord(next - 1, "LAST") : isDescending));
+            start = next + 1;
+        }
+        return keys;
+    }
+
+    /** Equal values could otherwise have different places. */
+    private void checkDistinctKey(int argument, int start, int end) {
+        int argumentEnd = find(argument, token -> token.isSymbol(",") || token.isWord("ORDER"));
+        if (!text(argument, argumentEnd).equalsIgnoreCase(text(start, end))) {
+            throw SqlError.in(
+                    statement,
+                    tokens.get(start),
+                    "An aggregate with DISTINCT can only be ordered by its argument",
+                    "Order by " + text(argument, argumentEnd) + ", or remove DISTINCT.");
+        }
+    }
+
+    private String text(int from, int to) {
+        return tokens.subList(from, to).stream().map(SqlToken::text).collect(Collectors.joining(" "));
+    }
+
+    /** The first wanted token outside of inner brackets, or else the closing bracket; the number of tokens if there is neither. */
+    private int find(int from, Predicate<SqlToken> wanted) {
+        int depth = 0;
+        for (int at = from; at < tokens.size(); at++) {
+            SqlToken token = tokens.get(at);
+            depth += token.isSymbol("(") || token.isSymbol("[")
+                    ? 1
+                    : token.isSymbol(")") || token.isSymbol("]") ? -1 : 0;
+            if (depth < 0 || (depth == 0 && wanted.test(token))) {
+                return at;
+            }
+        }
+        return tokens.size();
+    }
+
+    private void rename(int at, ExtraAggregate.Kind kind, List<SortField> order) {
+        edits.replace(at, SqlToken.quoted(module.declare(new ExtraAggregate(kind, order))));
+    }
+
+    private String name(int at) {
+        return tokens.get(at).text().toUpperCase(Locale.ROOT);
+    }
+
+    private boolean isWord(int at, String word) {
+        return at < tokens.size() && tokens.get(at).isWord(word);
+    }
+
+    private boolean isSymbol(int at, String symbol) {
+        return at < tokens.size() && tokens.get(at).isSymbol(symbol);
+    }
+}

@@ -1,0 +1,98 @@
+package io.millrace.flinksql;
+
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Makes the arguments of aggregates nullable in a query with grouping sets. Flink's planner takes an aggregate of a {@code NOT NULL} column
+ * for {@code NOT NULL} if there are grouping columns. The grand total of no rows would then have a sum of 0 and an average of 0 / 0.
+ * The same is done for the variance of a sample with any {@code GROUP BY}, since it is NULL for a group of one row.
+ */
+final class GrandTotalArguments {
+    private static final Set<String> NULL_WITHOUT_ROWS = Set.of(
+            "SUM", "AVG", "MIN", "MAX", "STDDEV", "STDDEV_POP", "STDDEV_SAMP", "VARIANCE", "VAR_POP", "VAR_SAMP");
+
+    private static final Set<String> NULL_FOR_ONE_ROW = Set.of("STDDEV", "STDDEV_SAMP", "VARIANCE", "VAR_SAMP");
+
+    private GrandTotalArguments() {}
+
+    /** The same statement if it has no such query. Its tokens keep their places in the file. */
+    static SqlStatement nullable(SqlStatement statement) {
+        List<SqlToken> tokens = statement.tokens();
+        TreeSet<Integer> calls = new TreeSet<>();
+        for (int i = 0; i < tokens.size(); i++) {
+            if (tokens.get(i).isWord("SELECT")) {
+                List<Integer> own = tokensOfQuery(tokens, i);
+                if (own.stream().anyMatch(at -> beginsGroupingSets(tokens, at))) {
+                    own.stream().filter(at -> isCall(tokens, at)).forEach(calls::add);
+                } else if (own.stream().anyMatch(at -> tokens.get(at).isWord("GROUP"))) {
+                    own.stream()
+                            .filter(at -> isCall(tokens, at))
+                            .filter(at -> NULL_FOR_ONE_ROW.stream().anyMatch(tokens.get(at)::isWord))
+                            .forEach(calls::add);
+                }
+            }
+        }
+        SqlStatement result = statement;
+        for (int call : calls.descendingSet()) {
+            List<SqlToken> now = result.tokens();
+            int first =
+                    now.get(call + 2).isWord("DISTINCT") || now.get(call + 2).isWord("ALL") ? call + 3 : call + 2;
+            int last = closing(now, call + 1) - 1;
+            if (first <= last && last + 1 < now.size() && !now.get(first).isSymbol("*")) {
+                result = result.withInserted(now.get(last).end(), " END")
+                        .withInserted(now.get(first).start(), " CASE WHEN TRUE THEN ");
+            }
+        }
+        return result;
+    }
+
+    /** The indexes of the tokens of one SELECT, without its subqueries. */
+    private static List<Integer> tokensOfQuery(List<SqlToken> tokens, int select) {
+        List<Integer> own = new ArrayList<>();
+        int depth = 0;
+        int at = select + 1;
+        while (at + 1 < tokens.size() && depth >= 0 && !tokens.get(at).isWord("SELECT")) {
+            SqlToken next = tokens.get(at + 1);
+            if (tokens.get(at).isSymbol("(") && (next.isWord("SELECT") || next.isWord("WITH"))) {
+                at = closing(tokens, at);
+            } else {
+                depth += nesting(tokens.get(at));
+                own.add(at);
+            }
+            at++;
+        }
+        return own;
+    }
+
+    /** The index of the matching parenthesis; the number of tokens if there is none. */
+    private static int closing(List<SqlToken> tokens, int opening) {
+        int at = opening;
+        for (int depth = 1; depth > 0 && ++at < tokens.size(); ) {
+            depth += nesting(tokens.get(at));
+        }
+        return at;
+    }
+
+    private static int nesting(SqlToken token) {
+        return token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+    }
+
+    private static boolean beginsGroupingSets(List<SqlToken> tokens, int at) {
+        SqlToken token = tokens.get(at);
+        return token.isWord("ROLLUP")
+                || token.isWord("CUBE")
+                || (token.isWord("GROUPING") && tokens.get(at + 1).isWord("SETS"));
+    }
+
+    private static boolean isCall(List<SqlToken> tokens, int at) {
+        return at + 3 < tokens.size()
+                && NULL_WITHOUT_ROWS.contains(tokens.get(at).text().toUpperCase(Locale.ROOT))
+                && tokens.get(at + 1).isSymbol("(");
+    }
+}

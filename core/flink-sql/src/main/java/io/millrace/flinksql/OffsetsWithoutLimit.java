@@ -1,0 +1,47 @@
+package io.millrace.flinksql;
+
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Calcite takes {@code ORDER BY … OFFSET n} in a derived table or view for a mere order, and drops it. It keeps one that also has a limit. */
+final class OffsetsWithoutLimit {
+    /** The largest that Flink takes, and more rows than one top-N can hold. */
+    private static final String LIMIT = " FETCH FIRST " + Integer.MAX_VALUE + " ROWS ONLY";
+
+    private OffsetsWithoutLimit() {}
+
+    static SqlStatement limited(SqlStatement statement) {
+        List<SqlToken> tokens = statement.tokens();
+        SqlStatement result = statement;
+        for (int at = tokens.size() - 2; at >= 2; at--) {
+            if (tokens.get(at).isWord("OFFSET")
+                    && tokens.get(at + 1).text().matches("0*[1-9]\\d*")
+                    && !tokens.get(at - 2).isWord("LIMIT")) {
+                int end = at + 2 < tokens.size() && Stream.of("ROW", "ROWS").anyMatch(tokens.get(at + 2)::isWord)
+                        ? at + 3
+                        : at + 2;
+                if (end == tokens.size() ? statement.kind() == StatementKind.CREATE_VIEW : endsTable(tokens, end)) {
+                    result = result.withInserted(tokens.get(end - 1).end(), LIMIT);
+                }
+            }
+        }
+        return result;
+    }
+
+    /** Whether a token closes the first derived table of a FROM clause, or the query of a WITH clause or a view. */
+    private static boolean endsTable(List<SqlToken> tokens, int closing) {
+        if (!tokens.get(closing).isSymbol(")")) {
+            return false;
+        }
+        int at = closing - 1;
+        for (int depth = 1; at > 0 && (depth > 0 || tokens.get(at).isSymbol("(")); at--) {
+            depth += tokens.get(at).isSymbol(")") ? 1 : tokens.get(at).isSymbol("(") ? -1 : 0;
+        }
+        return tokens.get(at).isWord("FROM")
+                || tokens.get(at).isWord("AS")
+                || (at > 0 && tokens.get(at - 1).isWord("FROM"));
+    }
+}

@@ -1,0 +1,236 @@
+package io.millrace.flinksql;
+
+import io.millrace.flinksql.QueryBlocks.Block;
+import io.millrace.planner.text.SqlLexer;
+import io.millrace.planner.text.SqlToken;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Rewrites the {@code QUALIFY} clauses that Flink 2.3 converts wrongly (CALCITE-6691). If the condition repeats a computed
+ * select item, Calcite evaluates all of it over the select list, but leaves its other columns numbered as in the input. It then
+ * reads the wrong columns, or fails. After {@code GROUP BY} it fails on aggregates in the condition, and with a
+ * ClassCastException if only keys and aggregates are selected. So the condition becomes a column of a subquery:
+ *
+ * <pre>
+ * SELECT MAX(`t`.`a`) OVER `w` AS `m` FROM `t` AS `t` WINDOW … QUALIFY `t`.`a` = MAX(`t`.`a`) OVER `w`
+ * SELECT `q`.`m` AS `m` FROM (SELECT MAX(`t`.`a`) OVER `w` AS `m`, `t`.`a` = MAX(`t`.`a`) OVER `w` AS `c` FROM `t` AS `t` WINDOW …) AS `q`
+ *   WHERE `q`.`c`
+ * </pre>
+ */
+final class QualifyClauses {
+    private static final String TABLE = "`qualified rows`";
+
+    /** Calcite's name for this column, so that a query that it converts correctly keeps its plan. */
+    private static final String CONDITION = "QualifyExpression";
+
+    private static final Set<String> DIRECTIONS = Set.of("ASC", "DESC", "NULLS", "FIRST", "LAST");
+    private static final Set<String> LIMITS = Set.of("LIMIT", "OFFSET", "FETCH");
+
+    private final String text;
+    private final List<SqlToken> tokens;
+    private final QueryBlocks blocks;
+
+    /** Token offsets; {@code to} is exclusive. */
+    private record Range(int from, int to) {}
+
+    private record Item(Range expression, String name) {}
+
+    private QualifyClauses(String text) {
+        this.text = text;
+        try {
+            this.tokens = SqlLexer.tokens(text);
+        } catch (SqlLexer.UnclosedException e) {
+            throw new IllegalStateException("Flink wrote a query with an unclosed quote or comment", e);
+        }
+        this.blocks = new QueryBlocks(tokens);
+    }
+
+    /** @param query validated and written by Flink, see {@link QueryBlocks}; returned unchanged if no clause needs it */
+    static String rewrite(String query) {
+        QualifyClauses clauses = new QualifyClauses(query);
+        for (Block block : clauses.blocks.list()) {
+            if (block.clauses().containsKey("QUALIFY") && clauses.isMisread(block)) {
+                return rewrite(clauses.asSubquery(block));
+            }
+        }
+        return query;
+    }
+
+    private boolean isMisread(Block block) {
+        List<String> condition = words(condition(block));
+        List<String> rest = new ArrayList<>(condition);
+        List<List<String>> computed = items(block).stream()
+                .map(Item::expression)
+                .filter(expression -> !isColumn(expression) && expression.to() - expression.from() > 1)
+                .map(this::words)
+                .sorted(Comparator.comparingInt(words -> -words.size()))
+                .toList();
+        boolean repeatsItem = false;
+        for (List<String> item : computed) {
+            // The same window can be written by name or in full, so only the function is compared.
+            List<String> call = item.contains("OVER") ? item.subList(0, item.indexOf("OVER") + 1) : item;
+            repeatsItem |= Collections.indexOfSubList(condition, call) >= 0;
+            for (int at = Collections.indexOfSubList(rest, item);
+                    at >= 0;
+                    at = Collections.indexOfSubList(rest, item)) {
+                rest.subList(at, at + item.size()).clear();
+            }
+        }
+        boolean readsInput = rest.contains(".") || rest.contains("OVER");
+        return readsInput && (repeatsItem || block.clauses().containsKey("GROUP"));
+    }
+
+    private String asSubquery(Block block) {
+        Map<String, Range> columns = new LinkedHashMap<>();
+        List<String> selected = new ArrayList<>();
+        for (Item item : items(block)) {
+            selected.add(add(columns, item.name(), item.expression()) + " AS " + SqlToken.quoted(item.name()));
+        }
+        String where = add(columns, CONDITION, condition(block));
+        StringBuilder order = new StringBuilder();
+        int position = tokens.get(block.end() - 1).end();
+        for (Range key : sortKeys(block)) {
+            if (IntStream.range(key.from(), key.to()).anyMatch(token -> namesTable(block, token))) {
+                order.append(text, position, tokens.get(key.from()).start()).append(sortColumn(columns, key));
+                position = tokens.get(key.to() - 1).end();
+            }
+        }
+        List<String> inner = new ArrayList<>();
+        columns.forEach((name, expression) -> inner.add("(" + text(expression) + ") AS " + SqlToken.quoted(name)));
+        int afterSelect = tokens.get(block.select()).end();
+        SqlToken next = tokens.get(afterHints(block));
+        String hints = text.substring(afterSelect, next.start()); // they name the tables, which move into the subquery
+        return text.substring(0, afterSelect) + (next.isWord("DISTINCT") ? " DISTINCT " : " ")
+                + String.join(", ", selected)
+                + " FROM (SELECT" + hints + String.join(", ", inner) + " "
+                + text(new Range(block.from("FROM"), block.from("QUALIFY")))
+                + ") AS " + TABLE + " WHERE " + where + order + text.substring(position);
+    }
+
+    /** Adds a column to the subquery under a unique name, and returns the outer query's reference to it. */
+    private static String add(Map<String, Range> columns, String name, Range expression) {
+        String unique = name;
+        while (columns.putIfAbsent(unique, expression) != null) {
+            unique += "0";
+        }
+        return TABLE + "." + SqlToken.quoted(unique);
+    }
+
+    /** A selected column is reused, because {@code SELECT DISTINCT} can only be sorted by those. */
+    private String sortColumn(Map<String, Range> columns, Range key) {
+        for (Map.Entry<String, Range> column : columns.entrySet()) {
+            if (text(column.getValue()).equals(text(key))) {
+                return TABLE + "." + SqlToken.quoted(column.getKey());
+            }
+        }
+        return add(columns, "SortKey", key);
+    }
+
+    private boolean namesTable(Block block, int token) {
+        return block.aliases().contains(tokens.get(token).value())
+                && token + 1 < tokens.size()
+                && tokens.get(token + 1).isSymbol(".");
+    }
+
+    private Range condition(Block block) {
+        return new Range(block.from("QUALIFY") + 1, block.end());
+    }
+
+    private int afterHints(Block block) {
+        int token = block.select() + 1;
+        if (!word(token).equals("/*+")) {
+            return token;
+        }
+        while (!word(token).equals("*/")) {
+            token++;
+        }
+        return token + 1;
+    }
+
+    private int firstItem(Block block) {
+        int token = afterHints(block);
+        return tokens.get(token).isWord("DISTINCT") || tokens.get(token).isWord("ALL") ? token + 1 : token;
+    }
+
+    private List<Item> items(Block block) {
+        List<Item> items = new ArrayList<>();
+        for (Range item : split(firstItem(block), block.from("FROM"))) {
+            boolean hasAlias =
+                    item.to() - item.from() > 2 && tokens.get(item.to() - 2).isWord("AS");
+            String name = hasAlias || isColumn(item) ? tokens.get(item.to() - 1).value() : "EXPR$" + items.size();
+            items.add(new Item(hasAlias ? new Range(item.from(), item.to() - 2) : item, name));
+        }
+        return items;
+    }
+
+    /** The expressions of the {@code ORDER BY} that follows a query, without their directions. */
+    private List<Range> sortKeys(Block block) {
+        if (block.end() == tokens.size() || !tokens.get(block.end()).isWord("ORDER")) {
+            return List.of();
+        }
+        int depth = blocks.depth(block.select());
+        int end = block.end();
+        while (end < tokens.size()
+                && (blocks.depth(end) > depth || (blocks.depth(end) == depth && !LIMITS.contains(word(end))))) {
+            end++;
+        }
+        List<Range> keys = new ArrayList<>();
+        for (Range key : split(block.end() + 2, end)) {
+            int to = key.to();
+            while (DIRECTIONS.contains(word(to - 1))) {
+                to--;
+            }
+            keys.add(new Range(key.from(), to));
+        }
+        return keys;
+    }
+
+    /** Splits at the commas that are outside of brackets. */
+    private List<Range> split(int from, int to) {
+        List<Range> parts = new ArrayList<>();
+        int start = from;
+        int depth = 0;
+        for (int i = from; i < to; i++) {
+            SqlToken token = tokens.get(i);
+            if (token.isSymbol("(") || token.isSymbol("[")) {
+                depth++;
+            } else if (token.isSymbol(")") || token.isSymbol("]")) {
+                depth--;
+            } else if (depth == 0 && token.isSymbol(",")) {
+                parts.add(new Range(start, i));
+                start = i + 1;
+            }
+        }
+        parts.add(new Range(start, to));
+        return parts;
+    }
+
+    private boolean isColumn(Range range) {
+        return tokens.subList(range.from(), range.to()).stream()
+                .allMatch(token -> token.kind() == SqlToken.Kind.QUOTED_IDENTIFIER || token.isSymbol("."));
+    }
+
+    /** Without parentheses, which Flink writes or omits by precedence. */
+    private List<String> words(Range range) {
+        return IntStream.range(range.from(), range.to())
+                .mapToObj(this::word)
+                .filter(word -> !word.equals("(") && !word.equals(")"))
+                .toList();
+    }
+
+    private String word(int token) {
+        return tokens.get(token).text();
+    }
+
+    private String text(Range range) {
+        return text.substring(
+                tokens.get(range.from()).start(), tokens.get(range.to() - 1).end());
+    }
+}
