@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.app.pipeline.Serving;
+import io.millrace.plan.ChangelogNormalize;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
@@ -340,6 +341,15 @@ class MaintainedTablePlansTest {
         assertThat(copy.warnings())
                 .singleElement()
                 .matches(warning -> warning.hint().contains(option));
+
+        String ofFiles = sum.replaceFirst(
+                "'connector' = 'kafka'.*?'format'", "'connector' = 'filesystem', 'path' = '/changes', 'format'");
+        assertThat(plan(ofFiles).warnings())
+                .singleElement()
+                .matches(warning -> warning.hint().contains(option + "' = 'true'"));
+        PlannedScript tolerant = plan("SET '" + option + "' = 'true';" + ofFiles);
+        assertThat(tolerant.warnings()).isEmpty();
+        assertThat(tolerant.plan(getClass().getClassLoader()).nodes()).anyMatch(ChangelogNormalize.class::isInstance);
     }
 
     @Test

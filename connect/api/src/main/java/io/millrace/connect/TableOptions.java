@@ -13,6 +13,7 @@ import io.millrace.plan.postgres.JsonStrings;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +46,10 @@ public final class TableOptions {
             FactoryUtil.WATERMARK_ALIGNMENT_UPDATE_INTERVAL,
             FactoryUtil.SOURCE_IDLE_TIMEOUT);
 
+    /** Stored plans and running jobs can have these, for what is now always done. Any other value is an unknown option. */
+    private static final Set<String> RETIRED =
+            Set.of("postgres-cdc scan.collations=true", "postgres-cdc scan.infinity=true");
+
     private final TableDefinition table;
     private final String prefix;
     private final Configuration values;
@@ -59,6 +64,12 @@ public final class TableOptions {
         Stream.of(JsonStrings.NESTED, InferredTable.KEY, FollowedByDigest.KEY, ArrayUses.KEY)
                 .filter(table.options()::containsKey)
                 .forEach(known::add);
+        table.options().forEach((key, value) -> {
+            if (RETIRED.contains(table.options().get(FactoryUtil.CONNECTOR.key()) + " " + key + "="
+                    + value.toLowerCase(Locale.ROOT))) {
+                known.add(key);
+            }
+        });
     }
 
     private TableOptions(TableDefinition table, String prefix, Set<String> known) {

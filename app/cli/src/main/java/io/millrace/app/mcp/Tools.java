@@ -99,7 +99,6 @@ final class Tools {
                 arguments.path("table").asText(),
                 "There is no table '%s' that you may read",
                 "list_tables shows those that you may.");
-        table.remove("retainedRows"); // always null
         return BoundedResults.json(table, "columns", "Query information_schema.columns for the others.");
     }
 

@@ -29,8 +29,6 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
     private static final ConfigOption<String> SLOT = DatabaseOptions.text("slot.name");
     private static final ConfigOption<String> PLUGIN =
             ConfigOptions.key("decoding.plugin.name").stringType().defaultValue("pgoutput");
-    /** Projects of earlier releases have these options for what is now always done. */
-    private static final List<String> ALWAYS_ON = List.of("scan.collations", "scan.infinity");
 
     /** The consent to a replication slot in a database that does not limit what it retains. */
     static final ConfigOption<Boolean> UNLIMITED_WAL =
@@ -53,13 +51,6 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
         String table = TablePattern.of(options.get(SCHEMA), options.get(DatabaseOptions.TABLE));
         String slot = options.find(SLOT).orElseGet(() -> slot(options.table().name()));
         options.withoutEffect(CHANGELOG, "the engine derives the old row of an update where it is needed");
-        for (String name : ALWAYS_ON) {
-            if (!options.get(ConfigOptions.key(name).booleanType().defaultValue(true))) {
-                throw options.wrong(
-                        "'" + name + "' is false, but collations and infinite dates are always kept",
-                        "Remove the option.");
-            }
-        }
         Map<String, String> config = new HashMap<>();
         config.put("database.dbname", options.get(DatabaseOptions.DATABASE));
         config.put(TablePattern.SETTING, table);

@@ -59,7 +59,18 @@ public final class KeyedChangelogs {
     private static boolean readsChanges(PlanNode node) {
         CatalogTable.Definition table =
                 node instanceof TableSourceScan scan ? scan.source().table().definition() : null;
-        Map<String, String> options = table == null ? Map.of() : table.options();
+        return table != null && hasChanges(table.options());
+    }
+
+    /** Whether a table has keyed changes, but no topic, as in files. If a user sets the option, the planner normalizes it, without truncations. */
+    public static boolean isOutsideKafka(CatalogTable.Definition table) {
+        return hasChanges(table.options())
+                && !table.primaryKey().isEmpty()
+                && !table.options().containsKey("topic")
+                && !table.options().containsKey("topic-pattern");
+    }
+
+    private static boolean hasChanges(Map<String, String> options) {
         return FORMAT.matcher(options.getOrDefault("value.format", options.getOrDefault("format", "")))
                 .lookingAt();
     }
@@ -72,8 +83,7 @@ public final class KeyedChangelogs {
         if (!isRead(node) || keys(node).contains(-1)) {
             return false;
         }
-        Map<String, String> options = table(node).options();
-        return (options.containsKey("topic") || options.containsKey("topic-pattern"))
+        return !isOutsideKafka(table(node))
                 && plan.nodes().stream()
                         .filter(other -> other instanceof TemporalJoin || other instanceof WatermarkAssigner)
                         .map(other -> other.inputs().get(other.inputs().size() - 1))

@@ -1,5 +1,6 @@
 package io.millrace.planner.analysis;
 
+import io.millrace.plan.ChangelogNormalize;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.TableSourceScan;
@@ -9,6 +10,7 @@ import io.millrace.planner.text.SqlWarning;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.flink.table.catalog.ObjectIdentifier;
@@ -16,6 +18,8 @@ import org.apache.flink.table.catalog.ObjectIdentifier;
 /** Decides which plans get {@link KeyedChangelogs}, and warns where repeated events still count twice. */
 public final class RepeatedEvents {
     private static final String OPTION = KeyedChangelogs.OPTION.key();
+
+    /** Scripts that were written for Flink may set it, like its other options. */
     private static final String FLINKS_OPTION = "table.exec.source.cdc-events-duplicate";
 
     private RepeatedEvents() {}
@@ -52,18 +56,27 @@ public final class RepeatedEvents {
             return Optional.empty();
         }
         boolean canNormalize = KeyedChangelogs.canNormalize(plan, node);
-        if (KeyedChangelogs.isOn(settings) ? canNormalize : settings.containsKey(OPTION)) {
+        boolean isPlanned = KeyedChangelogs.isCopy(plan)
+                || plan.nodes().stream()
+                        .anyMatch(other -> other instanceof ChangelogNormalize
+                                && plan.upstream(other).contains(node));
+        if (KeyedChangelogs.isOn(settings) ? canNormalize || isPlanned : settings.containsKey(OPTION)) {
             return Optional.empty();
         }
+        String hint = canNormalize
+                        || KeyedChangelogs.isOutsideKafka(Objects.requireNonNull(
+                                ((TableSourceScan) node).source().table().definition()))
+                ? "Write SET '" + OPTION
+                        + "' = 'true'; before the query to keep one row for each key, or 'false' if no event is ever repeated."
+                : "A temporal join tolerates that. Move the table's other uses into a materialized view, and write SET '"
+                        + OPTION + "' = 'false'; here.";
         return Optional.ofNullable(((TableSourceScan) node).source().table().identifier())
                 .map(ObjectIdentifier::getObjectName)
-                .map(
-                        source -> new SqlWarning(
-                                SqlWarning.Kind.REPEATED_EVENTS,
-                                text.find(Set.of(source.toUpperCase(Locale.ROOT)), List.of()),
-                                "Table '" + source
-                                        + "' has a key, but an event that is repeated, as in a second snapshot, counts twice",
-                                "Write SET '" + (canNormalize ? OPTION : FLINKS_OPTION)
-                                        + "' = 'true'; before the query to keep one row for each key, or 'false' if no event is ever repeated."));
+                .map(source -> new SqlWarning(
+                        SqlWarning.Kind.REPEATED_EVENTS,
+                        text.find(Set.of(source.toUpperCase(Locale.ROOT)), List.of()),
+                        "Table '" + source
+                                + "' has a key, but an event that is repeated, as in a second snapshot, counts twice",
+                        hint));
     }
 }

@@ -16,6 +16,7 @@ import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.logical.UpsertNode;
+import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.postgres.EventValues;
 import io.millrace.plan.postgres.JsonStrings;
@@ -79,6 +80,8 @@ public final class Tables {
         if (known == null || !context.settings().get(OptimizerConfigOptions.TABLE_OPTIMIZER_REUSE_SOURCE_ENABLED)) {
             Relation rows = canonical(source, stored.get(), names);
             LogicalNode current = needsKey(source.changes(), context.settings())
+                            || (context.settings().get(KeyedChangelogs.OPTION)
+                                    && KeyedChangelogs.isOutsideKafka(source.definition()))
                     ? new UpsertNode(
                             rows.node(),
                             rows.at(map(source.definition().primaryKey(), names::indexOf)),
