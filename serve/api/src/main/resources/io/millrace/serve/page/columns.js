@@ -6,6 +6,19 @@ const TIME = /^(TIMESTAMP|TIMESTAMP_LTZ)\b/i;
 const WITHOUT_SCALE = /^DECIMAL\(38, 18\)/;
 const IDENTIFIER = /(^|_)(id|no|nr|code|year|number|customer|invoice|port)$/i;
 
+const IN_QUERIES = { STRING: "text", CHAR: "text", VARCHAR: "text", TINYINT: "smallint", INT: "integer", INTERVAL: "bigint", FLOAT: "real", DOUBLE: "double precision",
+  DECIMAL: "numeric", BYTES: "bytea", BINARY: "bytea", VARBINARY: "bytea", TIMESTAMP_LTZ: "timestamptz", ROW: "json", MAP: "json", MULTISET: "json", VARIANT: "json", RAW: "json" };
+
+/** The type of a table's column as queries name it. They are in PostgreSQL's dialect in every project. */
+export function typeText(stored) {
+  const type = stored.replaceAll(" NOT NULL", "");
+  const element = /^ARRAY<(.*)>$/.exec(type)?.[1];
+  if (element) return /^(ARRAY|ROW|MAP)</.test(element) ? "json" : `${typeText(element)}[]`;
+  const [, name, digits] = /^([A-Z_]*)(\(.*?\))?/.exec(type);
+  const keepsDigits = /^(DECIMAL|TIME)/.test(name) && !WITHOUT_SCALE.test(type);
+  return name ? (IN_QUERIES[name] ?? name.toLowerCase()) + (keepsDigits ? (digits ?? "") : "") : type;
+}
+
 /** A number that names something (a key, an id) is written plainly, others with separators and their scale. */
 export function describe(column, table) {
   const decimal = /^(?:DECIMAL|NUMERIC|DEC)\(\d+, ?(\d+)\)/i.exec(column.type);

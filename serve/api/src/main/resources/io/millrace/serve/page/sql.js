@@ -4,6 +4,7 @@ import { dataGrid } from "./cells.js";
 import { csvOf, keyText } from "./api.js";
 import { addView } from "./store.js";
 import { address, amend, remember } from "./router.js";
+import { typeText } from "./columns.js";
 import { chart } from "./chart.js";
 import { quoted, sqlEditor } from "./editor.js";
 import { follow } from "./queries.js";
@@ -73,7 +74,7 @@ function tableList(signal) {
     editor.setOption("placeholder", status.tables.length ? allOf(status.tables[0]) : "SELECT 1 + 1");
     list.replaceChildren(...status.tables.map((table) => element("details", { open: editor.getValue().includes(table.name) },
       element("summary", {}, table.name),
-      pairs(table.columns.map((column) => [column.name, column.type.replace(" NOT NULL", "").replace("VARCHAR(2147483647)", "STRING")])),
+      pairs(table.columns.map((column) => [column.name, typeText(column.type)])),
       element("a", { class: "more", href: address({ view: "sql", sql: allOf(table) }) }, "Show rows"))));
     narrow();
   }, signal);

@@ -5,7 +5,7 @@ import { connect } from "./live.js";
 import { address, asked, remember } from "./router.js";
 import { keyText } from "./api.js";
 import { cellValue, clippedClass } from "./cells.js";
-import { columnText, describe } from "./columns.js";
+import { columnText, describe, typeText } from "./columns.js";
 import { command, count, element, eventTime, rate, setText, shellWord, short } from "./format.js";
 
 // A project with more tables shows only those of the chosen pipeline.
@@ -121,7 +121,7 @@ function buildGrid(table) {
   const heads = columns.map((column) => {
     const button = element("button", { type: "button" }, column.name, element("span", { class: "arrow", "aria-hidden": "true" }));
     button.addEventListener("click", () => choose(table.name, nextOrder(column)));
-    return element("th", { scope: "col", class: column.number ? "number" : null, title: column.type }, button);
+    return element("th", { scope: "col", class: column.number ? "number" : null, title: typeText(column.type) }, button);
   });
   const body = element("tbody");
   const scroll = element("div", { class: "grid-scroll", tabindex: "0", role: "region", "aria-label": `Rows of ${table.name}` },

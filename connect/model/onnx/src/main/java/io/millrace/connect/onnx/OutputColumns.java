@@ -54,7 +54,7 @@ final class OutputColumns {
         List<String> names = declared.output().getFieldNames();
         this.versionColumn = names.indexOf(VERSION_COLUMN);
         if (versionColumn >= 0 && (names.size() == 1 || !type(versionColumn).is(LogicalTypeRoot.VARCHAR))) {
-            throw declared.misfit(VERSION_COLUMN + " has to be a STRING beside other OUTPUT columns", remedy);
+            throw declared.misfit(VERSION_COLUMN + " has to be text beside other OUTPUT columns", remedy);
         }
         for (int column = 0; column < names.size(); column++) {
             if (column == versionColumn) {
