@@ -3,6 +3,9 @@ package io.millrace.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.pipeline.ProjectFormat;
+import io.millrace.backbone.BrokerOptions;
+import io.millrace.backbone.EmbeddedBroker;
+import io.millrace.base.FileTrees;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.testkit.NodePackage;
@@ -259,6 +262,29 @@ class ApplicationTypesTest {
             RunningFolder.until(
                     "the sink has both", () -> port.run("TABLE lines").contains("[2]"));
             assertThat(port.run("TABLE lines")).isEqualTo("[" + first + ", " + first.replace('1', '2') + "]");
+        }
+    }
+
+    @Test
+    void aNewMachineFindsTheStringsOfAnEarlierReleaseInTheStateStore(@TempDir Path store) throws Exception {
+        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\njson-strings: [events]\n");
+        Files.writeString(
+                folder.resolve("docs.sql"),
+                "CREATE TABLE events (doc jsonb)" + topic("events")
+                        + "CREATE MATERIALIZED VIEW n AS SELECT count(doc) AS n FROM events");
+        try (EmbeddedBroker log = EmbeddedBroker.start(BrokerOptions.onAnyPort().withAutoCreateTopics(true))) {
+            String[] options = {"--broker=" + log.bootstrapServers(), "--state-store=" + store};
+            try (RunningFolder up = new RunningFolder(folder, 1, options)) {
+                CommandRun.succeed("send", "-C", folder.toString(), "events", "{\"doc\": \"[1]\"}");
+                up.awaitRows("n", "1");
+            }
+            new ProjectFormat(store.resolve(ProjectFormat.FILE)).write(4);
+            FileTrees.delete(folder.resolve(".millrace"));
+            Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\n");
+            try (RunningFolder up = new RunningFolder(folder, 1, options)) {
+                assertThat(folder.resolve("millrace.yaml")).hasContent("dialect: postgres\njson-strings: ['events']\n");
+                up.awaitRows("n", "1");
+            }
         }
     }
 

@@ -111,6 +111,41 @@ class OutdatedPlansTest {
         }
     }
 
+    /** A query that names both columns stands in for the planner that grouped by both. */
+    @Test
+    void aViewKeepsTheLongerKeyOfItsGroups() throws Exception {
+        String sql = """
+                SET 'table.sql-dialect' = 'postgres';
+                CREATE TABLE shops (id int PRIMARY KEY, name text);
+                CREATE TABLE sales (shop int) WITH (connector = 'kafka');
+                CREATE MATERIALIZED VIEW sold AS SELECT s.id, s.name, count(*) AS n FROM shops s JOIN sales ON shop = s.id GROUP BY s.id, s.name;
+                CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS n FROM sold;
+                """;
+        Path file = Files.writeString(folder.resolve("shop.sql"), sql);
+        try (RunningFolder up = new RunningFolder(folder, 2)) {
+            up.command("sql", "INSERT INTO shops VALUES (1, 'a')");
+            up.post("/api/topics/sales", Map.of("shop", 1));
+            up.awaitRows("total", "1");
+            up.expire("sales");
+        }
+        Files.writeString(file, sql.replace("BY s.id, s.name", "BY s.id"));
+        PipelineStates states = new PipelineStates(folder.resolve(".millrace/broker/pipelines"), "");
+        edit(states.folderOf("sold").orElseThrow().resolve("plan.json"), json -> {
+            json.withObject("/revision").put("number", 9);
+            replace(json, "sql", "by s . id , s . name", "by s . id");
+        });
+        try (RunningFolder up = new RunningFolder(folder, 2)) {
+            up.post("/api/topics/sales", Map.of("shop", 1));
+            RunningFolder.until(
+                    "it counts or waits",
+                    () -> up.text("/api/tables/total").contains("\"n\":2")
+                            || up.text("/api/pipelines").contains("--keep-state"));
+            assertThat(up.text("/api/pipelines")).doesNotContain("--keep-state");
+            assertThat(up.get("/api/tables/sold/1,a?wait=true").path("n").asInt())
+                    .isEqualTo(2);
+        }
+    }
+
     private void refusedSqlKeepsRunningUntilItIsEdited(RunningFolder up, Path file) throws Exception {
         assertThat(CommandRun.of("reset", "refused", "--folder=" + folder).err())
                 .contains("cannot be reset");

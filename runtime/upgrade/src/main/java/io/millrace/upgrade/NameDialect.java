@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.pipeline.EarlierFiles;
 import io.millrace.app.pipeline.Migration;
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.ProjectUpgrade;
 import io.millrace.app.pipeline.StoredPlan;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.plan.postgres.TextType;
-import io.millrace.planner.text.SqlDialect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,27 +50,30 @@ public final class NameDialect implements Migration, EarlierFiles {
     public void run(PipelineStates states, @Nullable Running running) {}
 
     @Override
-    public Optional<SqlDialect> dialect(int format) {
-        return format < format() ? Optional.of(SqlDialect.FLINK) : Optional.empty();
+    public Optional<Edits> of(ProjectUpgrade project) {
+        return project.format() < format() ? Optional.of(new FileEdits(project)) : Optional.empty();
     }
 
     @Override
-    public String withoutRetiredSettings(String yaml, Set<String> known) {
+    public String withoutRetiredSettings(String yaml) {
+        return withoutRetired(yaml);
+    }
+
+    static String withoutRetired(String yaml) {
         String text = yaml;
         for (Map.Entry<String, String> setting : SETTINGS.entrySet()) {
-            if (!known.contains(setting.getKey())) {
-                String comment = "(" + Pattern.quote(setting.getValue()) + "\\R)?";
-                text = text.replaceAll("(?m)^" + comment + setting.getKey() + " *: *[^\\s#].*\\R?", "");
-            }
+
+            String comment = "(" + Pattern.quote(setting.getValue()) + "\\R)?";
+            text = text.replaceAll("(?m)^" + comment + setting.getKey() + " *: *[^\\s#].*\\R?", "");
         }
         return text;
     }
 
-    @Override
-    public List<String> jsonStrings(int format, Path states) {
+    /** The tables whose stored plans read or write {@code json} and {@code jsonb} values as strings. */
+    static List<String> jsonStrings(Path states) {
         Set<String> tables = new TreeSet<>();
         try {
-            for (Path file : format < format() ? newestPlans(states) : List.<Path>of()) {
+            for (Path file : newestPlans(states)) {
                 for (JsonNode table : Json.mapper().readTree(file.toFile()).path("tables")) {
                     if (hasJsonStrings(table)) {
                         tables.add(table.path("name").asText());
@@ -108,15 +111,12 @@ public final class NameDialect implements Migration, EarlierFiles {
                                 JSON_TYPES.stream().anyMatch(column.path("type").asText()::contains));
     }
 
-    @Override
-    public boolean mayHaveJsonStrings(int format, String yaml, String sql) {
-        return format < format()
-                && !NESTING.matcher(yaml).find()
-                && JSON_COLUMN.matcher(sql).find();
+    /** All that can be told without the plans. */
+    static boolean mayHaveJsonStrings(String yaml, String sql) {
+        return !NESTING.matcher(yaml).find() && JSON_COLUMN.matcher(sql).find();
     }
 
-    @Override
-    public String withoutRetiredOptions(String sql) {
+    static String withoutRetiredOptions(String sql) {
         return sql.contains("connector = 'postgres-cdc'") ? OPTIONS.matcher(sql).replaceAll("") : sql;
     }
 }

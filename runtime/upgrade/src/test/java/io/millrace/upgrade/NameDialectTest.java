@@ -2,7 +2,8 @@ package io.millrace.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Set;
+import io.millrace.app.pipeline.ProjectUpgrade;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class NameDialectTest {
@@ -18,22 +19,20 @@ class NameDialectTest {
                 # Ours.
                 strict-dialect: true""";
 
-        assertThat(migration
-                        .withoutRetiredSettings(written, Set.of("dialect"))
-                        .lines()
-                        .skip(1))
+        assertThat(migration.withoutRetiredSettings(written).lines().skip(1))
                 .containsExactly("dialect: postgres", "# Ours.");
     }
 
     @Test
     void withoutPlansOnlyAProjectWithJsonColumnsIsInDoubt() {
         String table = "CREATE TABLE t (id int, doc jsonb) WITH (format = 'json')";
-        assertThat(migration.mayHaveJsonStrings(4, "dialect: postgres", table)).isTrue();
-        assertThat(migration.mayHaveJsonStrings(4, "client-types: postgres", table))
+        assertThat(NameDialect.mayHaveJsonStrings("dialect: postgres", table)).isTrue();
+        assertThat(NameDialect.mayHaveJsonStrings("client-types: postgres", table))
                 .isFalse();
-        assertThat(migration.mayHaveJsonStrings(4, "", table.replace("jsonb", "text")))
+        assertThat(NameDialect.mayHaveJsonStrings("", table.replace("jsonb", "text")))
                 .isFalse();
-        assertThat(migration.mayHaveJsonStrings(5, "", table)).isFalse();
+        assertThat(migration.of(new ProjectUpgrade(Path.of(""), null, 5, null, null, null)))
+                .isEmpty();
     }
 
     @Test
@@ -41,7 +40,7 @@ class NameDialectTest {
         String server =
                 "CREATE SERVER s WITH (\r\n  connector = 'postgres-cdc',\r\n%s  scan.infinity = 'false',\r\n  password = ''\r\n);";
 
-        assertThat(migration.withoutRetiredOptions(server.formatted("  scan.collations = 'true',\r\n")))
+        assertThat(NameDialect.withoutRetiredOptions(server.formatted("  scan.collations = 'true',\r\n")))
                 .isEqualTo(server.formatted(""));
     }
 }

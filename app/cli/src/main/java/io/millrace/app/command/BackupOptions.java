@@ -8,6 +8,7 @@ import io.millrace.app.backup.StateStore;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.ProjectFormat;
+import io.millrace.app.pipeline.ProjectUpgrade;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.LeaderGate;
@@ -15,6 +16,7 @@ import io.millrace.server.catalog.storage.CatalogKey;
 import io.millrace.server.project.Notices;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import org.apache.flink.util.TimeUtils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -56,6 +58,11 @@ final class BackupOptions {
     /** The format of the state in the state store; the current one if there is none. */
     int storedFormat(Path project) {
         return stateStore == null ? ProjectFormat.CURRENT : StateStore.formatAt(resolve(project, stateStore));
+    }
+
+    /** See {@link StateStore#plansAt}; the project must have one. */
+    ProjectUpgrade.Plans storedPlans(Path project) {
+        return StateStore.plansAt(resolve(project, Objects.requireNonNull(stateStore)));
     }
 
     boolean hasStateStore() {

@@ -68,7 +68,7 @@ public final class ServiceSettings {
         try {
             return Settings.read(command, folder, text, environment, warnings);
         } catch (MillraceException e) {
-            String upgraded = EarlierFiles.load().withoutRetiredSettings(text, Settings.keys(command));
+            String upgraded = EarlierFiles.load().withoutRetiredSettings(text);
             Settings earlier = Settings.read(command, folder, upgraded, environment, warnings);
             // They say where the data is.
             String[] arguments =

@@ -5,6 +5,7 @@ import io.millrace.app.pipeline.Migration;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.ProjectFormat;
+import io.millrace.app.pipeline.ProjectUpgrade;
 import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.app.pipeline.ResumedText;
 import io.millrace.app.pipeline.RunningPipeline;
@@ -60,9 +61,9 @@ final class StateOptions {
         }
         Path project = script.project();
         UpCommand up = ServiceSettings.upOfAnyRelease(project);
-        ProjectUpgrade upgrade = new ProjectUpgrade(project, format, folder, up.namedDialect(), up.namedJsonStrings());
+        ProjectUpgrade upgrade = up.upgrade(format, ProjectUpgrade.Plans.in(folder));
         if (!FolderClaim.hasRun(project) || upgrade.dialect() == up.dialect()) {
-            upgrade.applyToSettings(terminal::say);
+            upgrade.edits().ifPresent(edits -> edits.applyToSettings(terminal::say));
         } else {
             throw new MillraceException(
                     ErrorCode.USAGE,

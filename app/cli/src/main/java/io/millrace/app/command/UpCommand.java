@@ -9,10 +9,13 @@ import io.millrace.app.control.FolderOption;
 import io.millrace.app.deploy.DeployedPipelines;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.ConnectService;
+import io.millrace.app.pipeline.EarlierFiles;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.ProjectFormat;
+import io.millrace.app.pipeline.ProjectUpgrade;
+import io.millrace.app.pipeline.ProjectUpgrade.Plans;
 import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.SqlService;
@@ -22,6 +25,7 @@ import io.millrace.app.rules.Protection;
 import io.millrace.app.service.CatalogSettings;
 import io.millrace.app.service.Publisher;
 import io.millrace.app.service.Service;
+import io.millrace.app.settings.Settings;
 import io.millrace.app.verify.Verifications;
 import io.millrace.connect.kafka.ProjectFeeds;
 import io.millrace.plan.postgres.JsonStrings;
@@ -51,11 +55,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** {@code millrace up}: everything that a folder of SQL files needs, until stopped. */
@@ -215,18 +221,6 @@ final class UpCommand implements Callable<Integer> {
         return upgrade().jsonStrings();
     }
 
-    /** Null if neither the command line, the environment nor the settings have the option. */
-    @Nullable
-    List<String> namedJsonStrings() {
-        return jsonStrings;
-    }
-
-    /** Null if neither the command line, the environment nor the settings name one. */
-    @Nullable
-    SqlDialect namedDialect() {
-        return dialect;
-    }
-
     /** Whether an earlier release has written the project's data, here or in its state store. */
     boolean hasEarlierData() {
         findAllData();
@@ -236,9 +230,24 @@ final class UpCommand implements Callable<Integer> {
     private ProjectUpgrade upgrade() {
         if (upgrade == null) {
             ProjectLayout data = layout(existingData());
-            upgrade = new ProjectUpgrade(folder(), data.storedFormat(), data.statesIfHere(), dialect, jsonStrings);
+            upgrade = upgrade(data.storedFormat(), Plans.in(data.statesIfHere()));
         }
         return upgrade;
+    }
+
+    /** For data of this format. */
+    ProjectUpgrade upgrade(int format, @Nullable Plans plans) {
+        Path project = folder();
+        BiPredicate<String, String> hasKey = (text, key) -> Settings.read(
+                        CommandSpec.forAnnotatedObject(new UpCommand()), project, text, Map.of(), warning -> {})
+                .has(key);
+        return new ProjectUpgrade(
+                project,
+                new ProjectUpgrade.SettingsFile(Settings.file(project), () -> Settings.text(project), hasKey),
+                format,
+                plans,
+                dialect,
+                jsonStrings);
     }
 
     /** A start also uses the state store, and the current folder if the project's is read-only. */
@@ -248,12 +257,10 @@ final class UpCommand implements Callable<Integer> {
                 Files.exists(marks) ? Files.isDirectory(marks) && Files.isWritable(marks) : Files.isWritable(folder());
         boolean isElsewhere = log.given().isPresent() && !isWritable;
         ProjectLayout local = layout(isElsewhere ? FolderClaim.marks(Path.of("")) : existingData());
-        upgrade = new ProjectUpgrade(
-                folder(),
-                Math.min(local.storedFormat(), backup.storedFormat(folder())),
-                local.statesIfHere(),
-                dialect,
-                jsonStrings);
+        int inStore = backup.storedFormat(folder());
+        upgrade = upgrade(
+                Math.min(local.storedFormat(), inStore),
+                inStore < ProjectFormat.CURRENT ? backup.storedPlans(folder()) : Plans.in(local.statesIfHere()));
     }
 
     Backups.Settings backupSettings() {
@@ -298,7 +305,7 @@ final class UpCommand implements Callable<Integer> {
         var unused = backupSettings(); // a mistake in them is reported before anything starts
         var unusedToo = verify.settings();
         findAllData();
-        upgrade().requirePossible();
+        upgrade().edits().ifPresent(EarlierFiles.Edits::requirePossible);
         alerts.read(this::mayBePipeline, terminal);
         FolderClaim.Place other = standby.predecessor(folder()).orElse(null);
         if (other != null) {
@@ -370,7 +377,7 @@ final class UpCommand implements Callable<Integer> {
             Said said)
             throws Exception {
         Terminal terminal = said.terminal;
-        upgrade().apply(terminal::say);
+        upgrade().edits().ifPresent(edits -> edits.apply(terminal::say));
         if (claim != null) {
             layout(existingData()).migrateFiles(); // the broker's compaction reads the manifests
         }

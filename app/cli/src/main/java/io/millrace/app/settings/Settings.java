@@ -66,11 +66,6 @@ public final class Settings {
         }
     }
 
-    /** The keys of a command's settings. */
-    public static Set<String> keys(CommandSpec command) {
-        return options(command).keySet();
-    }
-
     /** Whether the file or the environment has a value for a key. */
     public boolean has(String key) {
         return byName.containsKey(key);

@@ -38,6 +38,10 @@ public final class StructuredKeys {
     public static final ConfigOption<Boolean> EVERYWHERE =
             ConfigOptions.key("millrace.internal.structured-keys").booleanType().defaultValue(false);
 
+    /** Groups also by the columns that depend on a grouped primary key. No script can set it: it is for the comparison with a stored plan that does so. */
+    public static final ConfigOption<Boolean> DEPENDENT =
+            ConfigOptions.key("millrace.internal.dependent-keys").booleanType().defaultValue(false);
+
     private static final Set<Class<? extends PlanNode>> AGGREGATES = Set.of(
             GroupAggregate.class,
             GlobalGroupAggregate.class,

@@ -20,6 +20,7 @@ import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.TimeWindowNode;
 import io.millrace.optimizer.logical.TopNNode;
+import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
@@ -198,7 +199,10 @@ final class Groups implements Aggregates.Placement {
             throw error.get();
         }
         Value value = column.value();
-        if (value.kind().isScalar() && value.kind() != Kind.BYTEA && !value.isTime()) {
+        if (value.kind().isScalar()
+                && value.kind() != Kind.BYTEA
+                && !value.isTime()
+                && !context.settings().get(StructuredKeys.DEPENDENT)) {
             // As an aggregate it stays out of the view's key.
             return place(Aggregates.unplaced("MAX", value.type(), value));
         }

@@ -1,39 +1,39 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.planner.text.SqlDialect;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * What the settings and the SQL of a project need to keep their meaning, if its data has an earlier {@linkplain ProjectFormat format}. They are
  * edited before the first {@link Migration} runs, because some of those read them.
  */
 public interface EarlierFiles {
-    /** The dialect of such a project if it names none; empty if that is today's default. */
-    Optional<SqlDialect> dialect(int format);
+    /** What one project needs. */
+    interface Edits {
+        /** The project's dialect if it names none. */
+        SqlDialect dialect();
 
-    /**
-     * The text of {@code millrace.yaml} without the lines of settings that were removed.
-     *
-     * @param known the keys of this release
-     */
-    String withoutRetiredSettings(String yaml, Set<String> known);
+        /** Its {@code json-strings} if it names none. */
+        List<String> jsonStrings();
 
-    /**
-     * The tables whose stored plans read or write {@code json} and {@code jsonb} values as strings, if that was a default.
-     *
-     * @param states the folder with a folder for each pipeline
-     */
-    List<String> jsonStrings(int format, Path states);
+        /** Changes nothing, so a standby can call it. */
+        void requirePossible();
 
-    /** Whether a SQL file may have such tables, which is all that can be told while the plans are on another machine. */
-    boolean mayHaveJsonStrings(int format, String yaml, String sql);
+        /** No other process may run the project. */
+        void apply(Consumer<String> notices);
 
-    /** The text of a SQL file without the lines of options that were removed. */
-    String withoutRetiredOptions(String sql);
+        /** For a folder whose SQL files need not belong together. */
+        void applyToSettings(Consumer<String> notices);
+    }
+
+    /** Empty if its files stay as they are. */
+    Optional<Edits> of(ProjectUpgrade project);
+
+    /** The text of {@code millrace.yaml} without the lines of settings that were removed. */
+    String withoutRetiredSettings(String yaml);
 
     static EarlierFiles load() {
         return ServiceLoader.load(EarlierFiles.class, EarlierFiles.class.getClassLoader())

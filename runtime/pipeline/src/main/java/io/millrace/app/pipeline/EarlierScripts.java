@@ -4,6 +4,7 @@ import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.ServiceLoader;
 
 /** Adapts the scripts that earlier releases have stored, where no migration can: their text names their state. */
@@ -25,6 +26,13 @@ public interface EarlierScripts {
      * @param pipeline the name of the file as a pipeline
      */
     boolean ranAsOnePipeline(PipelineStates states, String pipeline, Script file);
+
+    /**
+     * The settings with which today's planner makes the other, equally right choices of a stored plan; none if it has none.
+     *
+     * @param fresh today's plan of the same SQL
+     */
+    Map<String, String> choicesOf(PlannedScript stored, PlannedScript fresh);
 
     static EarlierScripts load() {
         return ServiceLoader.load(EarlierScripts.class, EarlierScripts.class.getClassLoader())

@@ -19,9 +19,13 @@ import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.ZoneUse;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +112,31 @@ public final class PipelineRuntime implements AutoCloseable {
 
     /** Whether two plans compute the same rows by their fingerprints; false if one of them cannot be compiled here. */
     public boolean computeTheSame(PlannedScript stored, PlannedScript fresh) {
+        return haveEqualFingerprints(stored, fresh)
+                || (stored.revision().isOlder()
+                        && withChoicesOf(stored, fresh)
+                                .filter(alike -> haveEqualFingerprints(stored, alike))
+                                .isPresent());
+    }
+
+    /** See {@link EarlierScripts#choicesOf}. */
+    private Optional<PlannedScript> withChoicesOf(PlannedScript stored, PlannedScript fresh) {
+        Map<String, String> settings = new HashMap<>(EarlierScripts.load().choicesOf(stored, fresh));
+        if (settings.isEmpty()) {
+            return Optional.empty();
+        }
+        settings.putAll(plannerOptions.configuration());
+        try {
+            Script script = FunctionFolder.of(fresh)
+                    .attachTo(Script.of("a stored version", InputDeclarations.sqlWithThoseOf(fresh, fresh)));
+            return Optional.of(
+                    functionJars.withCode(script, Planner.plan(script, plannerOptions.withConfiguration(settings))));
+        } catch (SqlError e) {
+            return Optional.empty(); // the plan then counts as different
+        }
+    }
+
+    private boolean haveEqualFingerprints(PlannedScript stored, PlannedScript fresh) {
         StateMapping mapping = compare(stored, fresh, List.of());
         return mapping != null && mapping.computesTheSame();
     }

@@ -1,5 +1,6 @@
 package io.millrace.app.backup;
 
+import io.millrace.app.pipeline.StoredPlan;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.FileTrees;
 import io.millrace.kafka.LeaderGate;
@@ -147,6 +148,18 @@ final class PipelineMirror {
                 return " Another machine had continued it; the earlier local state is in " + aside + ".";
             }
             return base.files().isEmpty() ? null : "";
+        }
+    }
+
+    static void copyPlans(Path remote, Path into) throws IOException {
+        Map.Entry<String, Path> newest = list(remote.resolve("bases")).lastEntry();
+        ChunkStore chunks = new ChunkStore(remote.resolve("chunks"));
+        for (StoredFile file : newest == null
+                ? List.<StoredFile>of()
+                : Document.read(newest.getValue(), Base.class).files()) {
+            if (file.name().equals("manifest.json") || file.name().endsWith("/" + StoredPlan.FILE)) {
+                chunks.restore(file, StoredFile.resolve(into, file.name()));
+            }
         }
     }
 

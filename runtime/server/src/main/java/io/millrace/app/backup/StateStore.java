@@ -1,9 +1,12 @@
 package io.millrace.app.backup;
 
 import io.millrace.app.pipeline.ProjectFormat;
+import io.millrace.app.pipeline.ProjectUpgrade;
+import io.millrace.base.FileTrees;
 import io.millrace.base.Liveness;
 import io.millrace.base.ProcessGauges;
 import io.millrace.base.Threads;
+import io.millrace.base.WorkFolder;
 import io.millrace.connect.file.FileLocation;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -109,6 +112,27 @@ public final class StateStore implements StateMirror, AutoCloseable {
         } catch (IOException e) {
             throw unusable(location, e);
         }
+    }
+
+    /** Each reader gets a temporary copy of the manifests and the plans of a store. Nothing there changes. */
+    public static ProjectUpgrade.Plans plansAt(String location) {
+        return reader -> {
+            try {
+                Path copy = Files.createTempDirectory(WorkFolder.get(), "plans");
+                try {
+                    for (Map.Entry<String, Path> pipeline : Storage.list(
+                                    Storage.at(location).resolve("pipelines"))
+                            .entrySet()) {
+                        PipelineMirror.copyPlans(pipeline.getValue(), copy.resolve(pipeline.getKey()));
+                    }
+                    return reader.apply(copy);
+                } finally {
+                    FileTrees.delete(copy);
+                }
+            } catch (IOException e) {
+                throw unusable(location, e);
+            }
+        };
     }
 
     private static MillraceException unusable(String location, IOException e) {

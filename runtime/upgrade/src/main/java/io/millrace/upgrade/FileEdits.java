@@ -1,12 +1,10 @@
-package io.millrace.app.command;
+package io.millrace.upgrade;
 
 import io.millrace.app.pipeline.EarlierFiles;
-import io.millrace.app.pipeline.ProjectFormat;
-import io.millrace.app.settings.Settings;
+import io.millrace.app.pipeline.ProjectUpgrade;
 import io.millrace.base.AtomicFile;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.text.SqlDialect;
 import java.io.IOException;
@@ -16,28 +14,14 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 
-/**
- * Makes the edits of {@link EarlierFiles} in a project. Each is safe to repeat, and the data gets its new format only after all of them.
- *
- * @param format that of the project's data
- * @param states the folder of its pipelines; null if its data is on another machine
- * @param named the dialect of the command line, the environment or the settings; null if they name none
- * @param namedStrings the same for {@code json-strings}
- */
-record ProjectUpgrade(
-        Path folder,
-        int format,
-        @Nullable Path states,
-        @Nullable SqlDialect named,
-        @Nullable List<String> namedStrings) {
+/** The edits that {@link NameDialect} makes in a project's files. Each is safe to repeat, and the data gets its new format only after all of them. */
+record FileEdits(ProjectUpgrade project) implements EarlierFiles.Edits {
     private static final String KEY = "dialect";
     private static final String STRINGS = "json-strings";
 
@@ -54,40 +38,33 @@ record ProjectUpgrade(
         }
     }
 
-    /** The same before and after the edits. */
-    SqlDialect dialect() {
-        return named != null ? named : earlierDialect().orElse(SqlDialect.DEFAULT);
+    @Override
+    public SqlDialect dialect() {
+        return SqlDialect.FLINK;
     }
 
-    /** The same before and after the edits. */
-    JsonStrings jsonStrings() {
-        return new JsonStrings(
-                namedStrings != null
-                        ? namedStrings
-                        : format < ProjectFormat.CURRENT && states != null
-                                ? EarlierFiles.load().jsonStrings(format, states)
-                                : List.of());
+    @Override
+    public List<String> jsonStrings() {
+        ProjectUpgrade.Plans plans = project.plans();
+        return plans == null ? List.of() : plans.read(NameDialect::jsonStrings);
     }
 
-    /** Without the plans, a guess could change the bytes of a sink. */
+    /** If the only plans are in the jars of jobs, a guess could change the bytes of a sink. */
     private void requireKnownStrings() {
-        if (format == ProjectFormat.CURRENT
-                || namedStrings != null
-                || states != null
-                || names(
-                        folder,
-                        EarlierFiles.load().withoutRetiredSettings(Settings.text(folder), Settings.keys(command())),
-                        STRINGS)) {
+        if (project.namedStrings() != null
+                || project.plans() != null
+                || names(NameDialect.withoutRetired(project.settings().text()), STRINGS)) {
             return;
         }
         for (Path file : sqlFiles()) {
             try {
-                if (EarlierFiles.load().mayHaveJsonStrings(format, Settings.text(folder), Files.readString(file))) {
+                if (NameDialect.mayHaveJsonStrings(project.settings().text(), Files.readString(file))) {
                     throw new MillraceException(
                             ErrorCode.USAGE,
                             "An earlier release has run this project elsewhere, and may have read or written the json columns in "
                                     + file + " as strings",
-                            "In " + Settings.file(folder) + ", list the JSON sources and sinks with such columns as \""
+                            "In " + project.settings().path()
+                                    + ", list the JSON sources and sinks with such columns as \""
                                     + STRINGS + ": [a, b]\". If the project had \"client-types: postgres\", write \""
                                     + STRINGS + ": []\".",
                             null);
@@ -98,30 +75,26 @@ record ProjectUpgrade(
         }
     }
 
-    private Optional<SqlDialect> earlierDialect() {
-        return format < ProjectFormat.CURRENT ? EarlierFiles.load().dialect(format) : Optional.empty();
-    }
-
-    /** Changes nothing, so a standby can call it. */
-    void requirePossible() {
+    @Override
+    public void requirePossible() {
         List<Edit> edits = allEdits();
-        if (!edits.stream().allMatch(ProjectUpgrade::isPossible)) {
+        if (!edits.stream().allMatch(this::isPossible)) {
             throw impossible(edits, null);
         }
     }
 
-    /** No other process may run the project. */
-    void apply(Consumer<String> notices) {
+    @Override
+    public void apply(Consumer<String> notices) {
         apply(allEdits(), notices);
     }
 
-    /** For a folder whose SQL files need not belong together. */
-    void applyToSettings(Consumer<String> notices) {
+    @Override
+    public void applyToSettings(Consumer<String> notices) {
         apply(settingsEdit().stream().toList(), notices);
     }
 
     private void apply(List<Edit> edits, Consumer<String> notices) {
-        if (!edits.stream().allMatch(ProjectUpgrade::isPossible)) {
+        if (!edits.stream().allMatch(this::isPossible)) {
             throw impossible(edits, null);
         }
         for (int i = 0; i < edits.size(); i++) {
@@ -139,18 +112,16 @@ record ProjectUpgrade(
     private List<Edit> allEdits() {
         requireKnownStrings();
         List<Edit> edits = new ArrayList<>(settingsEdit().stream().toList());
-        if (format < ProjectFormat.CURRENT) {
-            EarlierFiles earlier = EarlierFiles.load();
-            for (Path file : sqlFiles()) {
-                try {
-                    String before = Files.readString(file);
-                    String after = earlier.withoutRetiredOptions(before);
-                    if (!after.equals(before)) {
-                        edits.add(new Edit(file, before, after, List.of()));
-                    }
-                } catch (IOException e) {
-                    // The project reports a file that it cannot read.
+
+        for (Path file : sqlFiles()) {
+            try {
+                String before = Files.readString(file);
+                String after = NameDialect.withoutRetiredOptions(before);
+                if (!after.equals(before)) {
+                    edits.add(new Edit(file, before, after, List.of()));
                 }
+            } catch (IOException e) {
+                // The project reports a file that it cannot read.
             }
         }
         return edits;
@@ -158,24 +129,21 @@ record ProjectUpgrade(
 
     private List<Path> sqlFiles() {
         try {
-            return ProjectFiles.list(folder);
+            return ProjectFiles.list(project.folder());
         } catch (IOException e) {
             return List.of(); // as above
         }
     }
 
     private Optional<Edit> settingsEdit() {
-        if (format == ProjectFormat.CURRENT) {
-            return Optional.empty();
-        }
-        String before = Settings.text(folder);
-        String after = EarlierFiles.load().withoutRetiredSettings(before, Settings.keys(command()));
+        String before = project.settings().text();
+        String after = NameDialect.withoutRetired(before);
         List<String> added = new ArrayList<>();
-        if (named == null && !names(folder, after, KEY)) {
-            earlierDialect().ifPresent(dialect -> added.add(KEY + ": " + dialect));
+        if (project.named() == null && !names(after, KEY)) {
+            added.add(KEY + ": " + dialect());
         }
-        List<String> strings = jsonStrings().tables();
-        if (namedStrings == null && !strings.isEmpty() && !names(folder, after, STRINGS)) {
+        List<String> strings = project.namedStrings() == null ? jsonStrings() : List.of();
+        if (!strings.isEmpty() && !names(after, STRINGS)) {
             added.add(strings.stream()
                     .map(name -> "'" + name.replace("'", "''") + "'")
                     .collect(Collectors.joining(", ", STRINGS + ": [", "]")));
@@ -187,24 +155,20 @@ record ProjectUpgrade(
         }
         return after.equals(before)
                 ? Optional.empty()
-                : Optional.of(new Edit(Settings.file(folder), before, after, added));
+                : Optional.of(new Edit(project.settings().path(), before, after, added));
     }
 
-    private static CommandSpec command() {
-        return CommandSpec.forAnnotatedObject(new UpCommand());
-    }
-
-    private static boolean names(Path folder, String text, String key) {
-        return Settings.read(command(), folder, text, Map.of(), warning -> {}).has(key);
+    private boolean names(String text, String key) {
+        return project.settings().hasKey().test(text, key);
     }
 
     /** A line cannot be appended to YAML of every style. */
-    private static boolean isPossible(Edit edit) {
+    private boolean isPossible(Edit edit) {
         Path folder = edit.file().toAbsolutePath().resolveSibling("");
         try {
             return Files.isWritable(Files.exists(edit.file()) ? edit.file() : folder)
                     && edit.added().stream()
-                            .allMatch(line -> names(folder, edit.after(), line.substring(0, line.indexOf(':'))));
+                            .allMatch(line -> names(edit.after(), line.substring(0, line.indexOf(':'))));
         } catch (MillraceException e) {
             return false;
         }
