@@ -1,11 +1,10 @@
 package io.millrace.plan.type;
 
-import static io.millrace.optimizer.logical.Lists.zip;
-
 import io.millrace.plan.postgres.NumberKernels;
 import io.millrace.plan.postgres.TextType;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.BooleanType;
@@ -126,8 +125,9 @@ public record Type(Kind kind, LogicalType logical) {
 
     /** That of a table's row or of {@code ROW(…)}. */
     public static Type record(List<String> names, List<Type> fields) {
-        return of(new RowType(
-                zip(names, fields, (name, type) -> new RowType.RowField(name, type.flink(), RECORD_FIELD))));
+        return of(new RowType(IntStream.range(0, names.size())
+                .mapToObj(i -> new RowType.RowField(names.get(i), fields.get(i).flink(), RECORD_FIELD))
+                .toList()));
     }
 
     /** Unlike a struct, a record IS NULL also if all its fields are. */
