@@ -198,6 +198,9 @@ class DeployedVerifyTest {
         AtomicReference<JsonNode> result = new AtomicReference<>();
         RunningFolder.until(view + " is compared", () -> {
             CommandRun run = run(view, "--json");
+            if (run.err().contains("The server is starting")) {
+                return false;
+            }
             assertThat(run.out()).as(run.err()).isNotBlank();
             result.set(Json.mapper().readTree(run.out()).at("/results/0"));
             return !result.get().path("outcome").asText().equals("failed");

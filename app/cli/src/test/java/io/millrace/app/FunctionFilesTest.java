@@ -211,7 +211,10 @@ class FunctionFilesTest {
                     .doesNotContain("Flink SQL");
             project.with("functions/factor.txt", "100");
             up.command("sql", "INSERT INTO t SELECT generate_series(51, 100)");
-            up.awaitRows("sums", "50500 5150");
+            try (PortScript db = connect(up)) {
+                RunningFolder.until(
+                        "rows fail in the job", () -> db.run("TABLE draws").startsWith("22000"));
+            }
             flink.replaceTaskManager();
             up.command("sql", "DELETE FROM t WHERE id >= 10");
             up.awaitRows("draws", "9 45");

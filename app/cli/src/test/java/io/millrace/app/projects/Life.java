@@ -192,6 +192,7 @@ final class Life {
             edit(planner);
         } else if (action == 1) {
             steps.add("restart");
+            keyedBefore = -1; // a stop gives up a slow delivery, whose rows are then sent again
             order(server, "restart");
         } else if (action == 2) {
             send(server);
