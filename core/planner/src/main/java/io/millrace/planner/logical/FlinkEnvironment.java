@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.InsertConflictStrategy;
 import org.apache.flink.table.api.TableConfig;
@@ -109,9 +110,11 @@ public final class FlinkEnvironment extends TableEnvironmentImpl {
                         }));
     }
 
-    /** Whether the jar of Flink's planner is on the class path. */
+    /** Whether Flink's planner is on the class path, in its loader or by itself. */
     public static boolean hasPlanner() {
-        return FlinkEnvironment.class.getClassLoader().getResource("org/apache/flink/table/planner/") != null;
+        return Stream.of("loader/DelegatePlannerFactory.class", "delegation/DefaultPlannerFactory.class")
+                .anyMatch(
+                        part -> FlinkEnvironment.class.getResource("/org/apache/flink/table/planner/" + part) != null);
     }
 
     /** Loads it. */
