@@ -2,6 +2,7 @@ package io.millrace.flinksql.calcite;
 
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.range;
+import static java.util.Objects.requireNonNull;
 
 import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Column;
@@ -11,6 +12,7 @@ import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.WatermarkNode;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.logical.SinkTables;
 import java.util.List;
 import java.util.stream.Stream;
@@ -66,7 +68,15 @@ final class TableImport {
         if (node instanceof Project project) {
             return trees.project(project, stored(project.getInput()), null, true);
         } else if (node instanceof LogicalWatermarkAssigner assigner) {
-            Relation rows = stored(assigner.getInput()).withOwnColumn(trees.context, assigner.rowtimeFieldIndex());
+            CatalogTable.Definition table = trees.plan
+                    .tables()
+                    .describe(table((TableScan) JoinImport.belowProjections(assigner.getInput()))
+                            .contextResolvedTable())
+                    .definition();
+            Relation rows = trees.plan
+                    .tables()
+                    .generated(requireNonNull(table), stored(assigner.getInput()))
+                    .withOwnColumn(trees.context, assigner.rowtimeFieldIndex());
             return rows.with(new WatermarkNode(
                     rows.node(),
                     rows.columns().get(assigner.rowtimeFieldIndex()),

@@ -107,7 +107,10 @@ public final class SourceTables {
         return plan.tables()
                 .read(
                         source,
-                        () -> withWatermark(context, table, declared(context, source, scan(context, source))),
+                        () -> withWatermark(
+                                context,
+                                table,
+                                plan.tables().generated(table, declared(context, source, scan(context, source)))),
                         map(table.columns(), TableColumn::name));
     }
 

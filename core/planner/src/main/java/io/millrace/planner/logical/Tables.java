@@ -1,5 +1,6 @@
 package io.millrace.planner.logical;
 
+import static io.millrace.optimizer.logical.Lists.distinct;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 
@@ -13,6 +14,7 @@ import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.logical.UpsertNode;
@@ -105,6 +107,27 @@ public final class Tables {
         return values.stream().allMatch(Assignment::isIdentity)
                 ? rows
                 : new Relation(new ProjectNode(rows.node(), values));
+    }
+
+    /** Generated columns below a watermark are computed before {@link #read} converts the stored ones, so each converts what it reads. */
+    public Relation generated(CatalogTable.Definition table, Relation rows) {
+        if (!(rows.node() instanceof ProjectNode project)) {
+            return rows;
+        }
+        Map<Integer, Expression> converted = new HashMap<>();
+        for (Column column : project.input().columns()) {
+            EventValues.canonical(table, column.name(), column.reference())
+                    .ifPresent(value -> converted.put(column.id(), value));
+        }
+        List<Assignment> values = zip(rows.columns(), table.columns(), (column, declared) -> {
+            Expression written = project.inline(column.reference());
+            Expression value =
+                    declared instanceof TableColumn.Computed ? Scalars.substitute(written, converted) : written;
+            return value.equals(written) ? new Assignment(column, written) : context.assign(column.name(), value);
+        });
+        return values.stream().allMatch(each -> rows.columns().contains(each.column()))
+                ? rows
+                : new Relation(new ProjectNode(project.input(), distinct(values)), map(values, Assignment::column));
     }
 
     private static boolean isUpsert(ChangelogMode changes) {
