@@ -24,8 +24,8 @@ public final class ShopSample {
     public static final Path FOLDER =
             Path.of("../..", "examples", "retail").toAbsolutePath().normalize();
 
-    static final Map<String, String> VARIABLES =
-            Map.of("DATA", FOLDER.toString(), SqlDialect.KEY, SqlDialect.DEFAULT.toString());
+    static final Map<String, String> VARIABLES = Map.of(
+            "DATA", FOLDER.toString(), "BROKER", "localhost:9092", SqlDialect.KEY, SqlDialect.DEFAULT.toString());
 
     private ShopSample() {}
 

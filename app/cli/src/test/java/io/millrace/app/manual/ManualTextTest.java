@@ -49,6 +49,7 @@ class ManualTextTest {
             "millrace.internal.retain-results",
             "millrace.internal.check-rising-rows",
             "millrace.internal.structured-keys",
+            "millrace.internal.dependent-keys",
             "millrace.internal.totals-at-once");
 
     private final List<Page> pages = Page.forUsers();
