@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,8 @@ class QueryMemoryTest {
     private static final long CAP_KB = 1_500_000;
     private static final long MAX_PEAK_KB = 600_000;
 
+    private static final String X = "'" + "x".repeat(100_000) + "'";
+
     private static final List<String> PLANNED = List.of(
             "SELECT length(repeat('x', 1000000000))",
             "SELECT length(repeat(repeat('x', 100000), 100000))",
@@ -41,27 +44,32 @@ class QueryMemoryTest {
 
     /** DuckDB gets these as text, since they are asked together with the catalog. */
     private static final List<String> OF_CATALOG = List.of(
-            "SELECT length(repeat('x', 1000000000))",
-            "SELECT length(('x').\"REPEAT\"(1000 * 1000 * 1000))",
-            "SELECT length(repeat(repeat('x', 100000), 100000))",
-            "SELECT sum(length(repeat('x', 1000000 + i))) FROM range(5000) t(i)",
-            "SELECT sum(length(s || i)) FROM (SELECT repeat('x', 1000000) AS s), range(5000) t(i)",
-            "SELECT length(lpad('x', 2000000000, 'y'))",
-            "SELECT len(range(2000000000))",
-            "SELECT len(generate_series(2000000000, 1, -1))",
-            "SELECT len(generate_series(now(), now() + INTERVAL '30 years', '1 second'))",
-            "SELECT len(list_resize([1], 1000000000))",
-            "SELECT len(flatten(list_transform(range(100000), lambda x: range(x))))",
-            "SELECT length(replace(repeat('x', 100000), 'x', repeat('y', 100000)))",
-            "SELECT length(printf('%2000000000d', 1))",
+            "SELECT sum(length(s || i)) FROM (SELECT " + X + " AS s), generate_series(1, 5000) t(i)",
+            "SELECT length(replace(" + X + ", 'x', " + X + "))",
             "SELECT length(format('%2000000000s', 1))",
-            "SELECT sum(length(format('%*s', 1000000 + i, 1))) FROM range(5000) t(i)",
-            "SELECT length(format(repeat('%1$s', 100000), repeat('x', 100000)))",
-            "SELECT length(list(i)::text) FROM range(1000000) t(i)",
-            "SELECT NULL::INT[100000][100000] IS NULL",
+            "SELECT sum(length(format('%*s', 1000000 + i, 1))) FROM generate_series(1, 5000) t(i)",
+            "SELECT length(format('" + "%1$s".repeat(10_000) + "', " + X + "))",
             "SELECT length(s) FROM " + "(SELECT s || s AS s FROM ".repeat(34) + "(SELECT 'x' AS s)" + ")".repeat(34),
-            "SELECT list(i) FROM range(2000000) t(i)",
+            "SELECT list(i) FROM generate_series(1, 2000000) t(i)",
             "WITH RECURSIVE t(s) AS (SELECT 'x' UNION ALL SELECT s || s FROM t) SELECT max(length(s)) FROM t");
+
+    /** A query of the catalog cannot have these at all. */
+    private static final List<String> UNAVAILABLE = Stream.of(
+                    "SELECT length(repeat('x', 1000000000))",
+                    "SELECT length(('x').\"REPEAT\"(1000 * 1000 * 1000))",
+                    "SELECT length(lpad('x', 2000000000, 'y'))",
+                    "SELECT len(range(2000000000))",
+                    "SELECT len(generate_series(2000000000, 1, -1))",
+                    "SELECT * FROM unnest(system.main.generate_series(1, 2000000000))",
+                    "SELECT len(list_resize([1], 1000000000))",
+                    "SELECT [[y FOR y IN x] FOR x IN [[1]]]",
+                    "SELECT length(printf('%2000000000d', 1))",
+                    "SELECT length(('{:2000000000}').format(1))",
+                    "SELECT NULL::INT[100000][100000] IS NULL")
+            .map(QueryMemoryTest::withCatalog)
+            .toList();
+
+    private static final String LONG_SERIES = withCatalog("SELECT generate_series(1, 2000000000)");
 
     private static final List<String> REFUSED = Stream.concat(
                     PLANNED.stream(), OF_CATALOG.stream().map(QueryMemoryTest::withCatalog))
@@ -73,16 +81,14 @@ class QueryMemoryTest {
 
     private static Map<String, String> answered() {
         Map<String, String> answers = new LinkedHashMap<>();
-        answers.put("SELECT length(repeat('x', 1000000))", "[1000000]");
+        answers.put("SELECT sum(n + 1) FROM (SELECT generate_series(1, 1600) AS n)", "[1282400]");
+        answers.put("SELECT count(*) FROM generate_series(1, 3000000)", "[3000000]");
         answers.put(
-                "SELECT repeat('ab', '2') || lpad('7', 3, '0') || rpad('a', 2, '.') || coalesce(repeat(NULL, 2), '')",
-                "[\"abab007a.\"]");
-        answers.put("SELECT sum(n + 1) FROM (SELECT generate_series(1, 100000) AS n)", "[5000150000]");
-        answers.put("SELECT len(generate_series(DATE '2024-01-01', DATE '2024-12-01', INTERVAL '1 month'))", "[12]");
-        answers.put("SELECT max(length(repeat('*', i % 50) || printf('%5d', i))) FROM range(10000) t(i)", "[54]");
-        answers.put("SELECT count(*) FROM range(3000000)", "[3000000]");
+                "SELECT count(*) FROM pg_type WHERE typname = ANY(ARRAY[" + "'a_long_name_of_a_table', ".repeat(5_000)
+                        + "'int4'])",
+                "[1]");
         answers.put(
-                "SELECT string_agg(i::TEXT, '' ORDER BY i), list(i ORDER BY i) FROM range(3) t(i)",
+                "SELECT string_agg(i::TEXT, '' ORDER BY i), list(i ORDER BY i) FROM generate_series(0, 2) t(i)",
                 "[\"012\",[0,1,2]]");
         Map<String, String> all = new LinkedHashMap<>();
         answers.forEach((query, answer) -> all.put(withCatalog(query), answer));
@@ -120,6 +126,9 @@ class QueryMemoryTest {
                             query + " => the query needs too much memory",
                             query + " => queries have used up their memory");
         }
+        UNAVAILABLE.forEach(
+                query -> assertThat(said).containsPattern(Pattern.quote(query) + " => .* is not available here"));
+        assertThat(said).contains(LONG_SERIES + " => a series of more than");
         answered().forEach((query, answer) -> assertThat(said).contains(query + " => " + answer));
         assertThat(Long.parseLong(said.replaceAll("(?s).*VmHWM:\\s*(\\d+).*", "$1")))
                 .as(said)
@@ -132,6 +141,8 @@ class QueryMemoryTest {
 
         public static void main(String[] arguments) throws IOException {
             List<String> queries = new ArrayList<>(REFUSED);
+            queries.addAll(UNAVAILABLE);
+            queries.add(LONG_SERIES);
             queries.addAll(answered().keySet());
             try (SqlEndpoint endpoint = SqlEndpoint.open(HttpAddress.onThisMachine(0), Shop.tables())) {
                 for (String query : queries) {

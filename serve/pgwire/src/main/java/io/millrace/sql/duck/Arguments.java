@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * so nothing would be gained by keeping them apart.
  */
 public final class Arguments {
-    private static final int MAX_DECIMAL_DIGITS = 38;
 
     private Arguments() {}
 
@@ -53,20 +52,9 @@ public final class Arguments {
             return "unhex('" + HexFormat.of().formatHex(bytes) + "')";
         }
         String text = text(value, type);
-        return "CAST(" + Token.string(text) + " AS "
-                + (value instanceof BigDecimal decimal ? typeOf(decimal) : type.duckName()) + ")";
-    }
-
-    private static String typeOf(BigDecimal value) {
-        int scale = Math.max(0, value.scale());
-        int digits = Math.max(1, value.precision() - value.scale()) + scale;
-        if (digits > MAX_DECIMAL_DIGITS) {
-            throw new SqlFailure(
-                    SqlState.OUT_OF_RANGE,
-                    "a numeric parameter has more than " + MAX_DECIMAL_DIGITS + " digits",
-                    "Round it, or send it as a double.");
-        }
-        return "DECIMAL(" + digits + "," + scale + ")";
+        return value instanceof BigDecimal
+                ? "(" + text + ")"
+                : "CAST(" + Token.string(text) + " AS " + type.duckName() + ")";
     }
 
     public static List<@Nullable String> texts(List<@Nullable Object> values, List<SqlType> types) {

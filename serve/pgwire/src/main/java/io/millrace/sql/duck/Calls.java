@@ -23,14 +23,8 @@ final class Calls {
             "btrim", "trim",
             "every", "bool_and");
 
-    private static final Set<String> RETURNING_ROWS = Set.of(
-            "unnest",
-            "generate_subscripts",
-            "regexp_split_to_table",
-            "_pg_expandarray",
-            "json_array_elements",
-            "json_array_elements_text",
-            "json_object_keys");
+    private static final Set<String> RETURNING_ROWS =
+            Set.of("unnest", "generate_subscripts", "regexp_split_to_table", "_pg_expandarray");
 
     private final Token function;
     private final String name;
@@ -63,11 +57,7 @@ final class Calls {
         return allowsMacros(expression) && expression.stream().noneMatch(token -> token.kind() == Token.Kind.PARAMETER);
     }
 
-    /**
-     * @param divides whether the statement has a division anywhere. Only then is it worth making a decimal of a whole number that is
-     *     {@code numeric} in PostgreSQL.
-     */
-    List<Token> rewritten(boolean divides) {
+    List<Token> rewritten() {
         List<List<Token>> arguments = split(inside, Set.of(","));
         if (arguments.stream().anyMatch(List::isEmpty)) {
             return plain();
@@ -76,11 +66,11 @@ final class Calls {
             case "format" -> format(arguments);
             case "concat", "concat_ws" -> call(name, joined(arguments, this::output));
             case "substring", "substr" -> substring();
-            case "extract", "date_part" -> field(divides);
-            case "array_agg", "string_agg" -> sortedIfDistinct(arguments);
+
             case "json_agg" -> Dialect.between(function, "to_json(", call("list", dialect.apply(inside)), ")");
             case "cardinality" -> Dialect.between(function, "CAST(", plain(), "AS INTEGER)");
-            case "sum" -> divides ? sum() : null;
+            // The catalog counts in bigints, whose sum is numeric, so that dividing it gives a fraction.
+            case "sum" -> Dialect.between(function, "(", plain(), "* 1::DECIMAL(1,0))");
             default -> null;
         };
         return special == null ? plain() : special;
@@ -154,53 +144,5 @@ final class Calls {
         return call(
                 isPattern ? "matching_substring" : allowsMacros(arguments) ? REPLACING + "substr" : "substr",
                 arguments);
-    }
-
-    private @Nullable List<Token> field(boolean divides) {
-        Tokens tokens = new Tokens(inside);
-        List<Token> first = tokens.until(Set.of(",", "from"));
-        boolean isKeyword = tokens.take("from");
-        if (first.isEmpty() || first.get(0).is("[") || !(isKeyword || tokens.take(","))) {
-            return null;
-        }
-        String field = isKeyword && first.size() == 1 ? first.get(0).text() : Dialect.constantText(first);
-        if (field == null) {
-            return call("any_field", joined(List.of(first, tokens.rest()), UnaryOperator.identity()));
-        }
-        List<Token> value = dialect.apply(tokens.rest());
-        if (field.matches("(?i)s(ec(ond)?s?)?")) {
-            return call("second_field", value);
-        } else if (field.matches("(?i)ms|msec.*|millisec.*")) {
-            return call("millisecond_field", value);
-        }
-        // Without a cast, DuckDB gives another type for NULL, with which a statement that has parameters is described.
-        String type = field.matches("(?i)epoch|julian") ? "DOUBLE" : divides ? "DECIMAL(18,0)" : "BIGINT";
-        return Dialect.between(function, "CAST(date_part(" + Token.string(field) + ",", value, ") AS " + type + ")");
-    }
-
-    /** PostgreSQL collects distinct values in ascending order. */
-    private @Nullable List<Token> sortedIfDistinct(List<List<Token>> arguments) {
-        List<Token> first = arguments.get(0);
-        boolean isOverWindow = suffix.stream().anyMatch(token -> token.is("over"));
-        if (first.size() < 2
-                || !first.get(0).is("distinct")
-                || isOverWindow
-                || split(inside, Set.of("order")).size() > 1
-                || (first.size() == 2 && !first.get(1).isName())) {
-            return null;
-        }
-        List<Token> all = new ArrayList<>(dialect.apply(inside));
-        all.addAll(Dialect.between(function, "ORDER BY", dialect.apply(first.subList(1, first.size())), "ASC"));
-        return call(name, all);
-    }
-
-    private @Nullable List<Token> sum() {
-        Tokens tokens = new Tokens(inside);
-        String target = tokens.take("distinct") ? "DISTINCT as_summand(" : "as_summand(";
-        tokens.take("all");
-        List<Token> value = tokens.until(Set.of("order", ","));
-        return tokens.isAtEnd() && allowsMacrosByType(value)
-                ? call("sum", Dialect.between(function, target, dialect.apply(value), ")"))
-                : null;
     }
 }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Gives casts the meaning that they have in PostgreSQL. Operands are in DuckDB's dialect already. */
 final class Casts {
     private static final Set<String> OBJECT_TYPES = Set.of("regclass", "regtype", "regnamespace");
-    private static final Set<String> BOOLEANS = Set.of("bool", "boolean");
 
     private static final Map<String, String> TYPES = Map.ofEntries(
             Map.entry("numeric", "DECIMAL(38,10)"),
@@ -36,14 +35,12 @@ final class Casts {
         String literal = only.kind() == Token.Kind.STRING ? only.text() : null;
         if (type.isArray()) {
             boolean isArrayText = literal != null && literal.startsWith("{");
-            return plain(isArrayText ? List.of(only.as("[" + elements(only, type.name()) + "]")) : operand, type);
+            return plain(isArrayText ? List.of(only.as("[" + elements(only) + "]")) : operand, type);
         } else if (OBJECT_TYPES.contains(type.name())) {
             String macro = next == null ? "as_" + type.name() : type.name() + (next.isText() ? "_name" : "_id");
             return Dialect.between(at, macro + "(", operand, ")");
         } else if (type.isText()) {
             return text(operand, type);
-        } else if (literal != null && (type.name().equals("bytea") || BOOLEANS.contains(type.name()))) {
-            return plain(List.of(only.as(literal(literal, type.name()))), type);
         } else if (literal != null && type.name().equals("regproc")) {
             return List.of(only.as(Token.string(literal.replace("pg_catalog.", ""))));
         }
@@ -84,18 +81,10 @@ final class Casts {
     }
 
     /** The elements of an array in its text format, as literals with commas between them. */
-    static String elements(Token array, String type) {
+    static String elements(Token array) {
         return ((List<?>) TextValues.read(array.text(), BaseType.TEXT.single().array(), ZoneOffset.UTC))
                 .stream()
-                        .map(element -> element == null ? "NULL" : literal((String) element, type))
+                        .map(element -> element == null ? "NULL" : Token.string((String) element))
                         .collect(Collectors.joining(", "));
-    }
-
-    private static String literal(String text, String type) {
-        if (type.equals("bytea")) {
-            byte[] bytes = (byte[]) TextValues.read(text, BaseType.BYTEA.single(), ZoneOffset.UTC);
-            return Arguments.literal(bytes, BaseType.BYTEA.single());
-        }
-        return Token.string(BOOLEANS.contains(type) ? String.valueOf(TextValues.bool(text)) : text);
     }
 }

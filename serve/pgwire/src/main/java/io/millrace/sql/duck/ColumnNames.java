@@ -78,9 +78,8 @@ final class ColumnNames {
         String name = first.text();
         boolean isColumn = item.isAtEnd()
                 && !isCast
-                && !first.isOneOf(SessionValues.USERS)
-                && !first.isOneOf(SessionValues.CLOCKS.keySet())
-                && !first.is("current_catalog");
+                && !first.isOneOf(SessionValues.WORDS)
+                && !first.isOneOf(SessionValues.CLOCKS.keySet());
         if (item.peek().is("(")) {
             Tokens inner = new Tokens(item.inBrackets());
             name = first.is("cast") ? nameOf(new Tokens(inner.until(Set.of("as"))), true) : name;

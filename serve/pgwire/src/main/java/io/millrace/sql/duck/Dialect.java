@@ -1,5 +1,6 @@
 package io.millrace.sql.duck;
 
+import io.millrace.plan.postgres.PatternKernels;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Statements;
@@ -34,10 +35,6 @@ final class Dialect {
     /** The same before a parenthesis or a string. Elsewhere they may be names. */
     private static final Set<String> UNRESERVED_KEYWORDS = Set.of("values", "zone", "escape");
 
-    /** Types whose name can stand before a string. */
-    private static final Set<String> LITERAL_TYPES =
-            Set.of("date", "time", "timestamp", "timestamptz", "interval", "bytea", "json", "jsonb", "numeric", "uuid");
-
     private static final Map<String, String> LIKES = Map.of(
             "like", "LIKE", "ilike", "ILIKE", "~~", "LIKE", "~~*", "ILIKE", "!~~", "NOT LIKE", "!~~*", "NOT ILIKE");
 
@@ -45,7 +42,7 @@ final class Dialect {
             Set.of("select", "group", "order", "limit", "offset", "fetch", "union", "except", "intersect");
 
     private final SessionValues values;
-    private final boolean divides;
+
     private final Tokens in;
     private final List<Token> out = new ArrayList<>();
 
@@ -54,16 +51,15 @@ final class Dialect {
 
     private String clause = "";
 
-    private Dialect(List<Token> tokens, SessionValues values, boolean divides) {
+    private Dialect(List<Token> tokens, SessionValues values) {
         this.in = new Tokens(ColumnNames.added(tokens));
         this.values = values;
-        this.divides = divides;
     }
 
     static DuckText translate(List<Token> query, QueryContext context) {
         SessionValues values = new SessionValues(context, query);
 
-        return new DuckText(new Dialect(inColumnOrder(withoutSchemas(query)), values, divides(query)).rewritten());
+        return new DuckText(new Dialect(inColumnOrder(withoutSchemas(query)), values).rewritten());
     }
 
     /** Drivers such as Arrow's list the columns of a table without ORDER BY, and rely on PostgreSQL's storage for their order. */
@@ -81,10 +77,6 @@ final class Dialect {
         List<Token> sorted = new ArrayList<>(query);
         Stream.of("order", "by", "attnum").forEach(word -> sorted.add(new Token(Token.Kind.WORD, word, -1)));
         return sorted;
-    }
-
-    private static boolean divides(List<Token> tokens) {
-        return tokens.stream().anyMatch(token -> token.is("/"));
     }
 
     /** Our catalog is first on DuckDB's search path, under another name than its own. */
@@ -130,7 +122,7 @@ final class Dialect {
     }
 
     private List<Token> inner(List<Token> tokens) {
-        return tokens.isEmpty() ? tokens : new Dialect(tokens, values, divides).rewritten();
+        return tokens.isEmpty() ? tokens : new Dialect(tokens, values).rewritten();
     }
 
     private List<Token> rewritten() {
@@ -191,17 +183,6 @@ final class Dialect {
         if (value != null) {
             in.take("(", ")");
             out.add(name.as(value));
-        } else if (name.isOneOf(LITERAL_TYPES) && in.peek().kind() == Token.Kind.STRING) {
-            Token string = in.next();
-            out.addAll(
-                    name.isOneOf(Set.of("bytea", "jsonb", "numeric"))
-                            ? Casts.of(List.of(string), TypeName.read(new Tokens(List.of(name))), null)
-                            : List.of(name, string));
-        } else if (name.isOneOf(LITERAL_TYPES)
-                && in.peek(2).is("zone")
-                && in.peek().isOneOf(Set.of("with", "without"))
-                && in.peek(3).kind() == Token.Kind.STRING) {
-            out.addAll(List.of(name, in.next(), in.next(), in.next(), in.next()));
         } else if (name.is("typreceive")
                 && (in.peek().isOneOf(Set.of(",", "from")) || in.peek(1).is("text"))) {
             // A regproc is a name where it is shown, and a number where it is compared.
@@ -229,8 +210,11 @@ final class Dialect {
     private void call(Token function) {
         boolean isTable = clause.equals("from") && in.peek(-2).isOneOf(Set.of(",", "from"));
         List<Token> inside = in.inBrackets();
-        List<Token> call = new Calls(function, inside, callSuffix(), this::inner).rewritten(divides);
-        if (function.is("generate_series") && clause.equals("select")) {
+        boolean isSeries = function.is("generate_series") && clause.equals("select");
+        List<Token> call = new Calls(
+                        isSeries ? function.as("short_series") : function, inside, callSuffix(), this::inner)
+                .rewritten();
+        if (isSeries) {
             out.addAll(between(function, "unnest(", call, ")"));
         } else if (function.is("string_to_array") && isTable) {
             out.addAll(between(function, "unnest([", call, "])"));
@@ -325,7 +309,7 @@ final class Dialect {
             similarTo(token);
         } else if (isBeforeArrayText(token, "=", "any") || isBeforeArrayText(token, "<>", "all")) {
             in.next();
-            String elements = Casts.elements(in.inBrackets().get(0), "");
+            String elements = Casts.elements(in.inBrackets().get(0));
             String empty = token.is("=") ? "= ANY([])" : "<> ALL([])";
             out.add(token.as(elements.isEmpty() ? empty : (token.is("=") ? "IN (" : "NOT IN (") + elements + ")"));
         } else {
@@ -343,16 +327,12 @@ final class Dialect {
     /** A backslash is PostgreSQL's escape unless another one is named. */
     private void like(Token like) {
         out.add(like.as(LIKES.getOrDefault(like.text(), like.text())));
-        List<Token> rest = in.rest();
         operand();
         while (in.peek().is("||") && !in.peek(1).isOneOf(KEYWORDS)) {
             out.add(in.next());
             operand();
         }
-        List<Token> pattern = rest.subList(0, rest.size() - in.rest().size());
-        if (Patterns.mayHaveBackslash(pattern)
-                && !in.peek().is("escape")
-                && !in.peek().is("||")) {
+        if (!in.peek().is("escape") && !in.peek().is("||")) {
             out.add(like.as("ESCAPE '\\'"));
         }
     }
@@ -372,6 +352,9 @@ final class Dialect {
                     similar.offset());
         }
         out.add(similar.as("SIMILAR TO"));
-        out.add(pattern == null ? given : given.as(Token.string(Patterns.regularExpression(pattern))));
+        out.add(
+                pattern == null
+                        ? given
+                        : given.as(Token.string("(?s)" + PatternKernels.similarPattern(pattern, "\\"))));
     }
 }

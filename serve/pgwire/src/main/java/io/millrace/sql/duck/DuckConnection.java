@@ -20,7 +20,7 @@ final class DuckConnection implements AutoCloseable {
 
     private final DuckDBConnection connection;
     private ZoneId zone = ZoneOffset.UTC;
-    private long valueLimitBytes = -1;
+
     private boolean hasSnapshot;
 
     DuckConnection(Connection database) throws SQLException {
@@ -60,14 +60,6 @@ final class DuckConnection implements AutoCloseable {
             String name = wanted.normalized() instanceof ZoneOffset offset ? nameOf(offset) : wanted.getId();
             execute(connection, "SET SESSION TimeZone = " + Token.string(name));
             zone = wanted;
-        }
-    }
-
-    /** For the macros of {@code limits.sql}. */
-    void setValueLimit(long bytes) throws SQLException {
-        if (bytes != valueLimitBytes) {
-            execute(connection, "SET VARIABLE value_bytes = " + bytes);
-            valueLimitBytes = bytes;
         }
     }
 

@@ -54,7 +54,7 @@ final class DuckQuery implements Rows {
     private @Nullable PreparedStatement statement;
     private @Nullable ResultSet result;
     private List<ResultColumn> columns = List.of();
-    private ValueSizes.Limits limits = new ValueSizes.Limits(0, false);
+    private boolean collects;
 
     private boolean isClosed;
 
@@ -158,8 +158,7 @@ final class DuckQuery implements Rows {
         JsonNode tree = new QueryGuard(query, unserved::unknown, connection.jdbc()).check();
         unserved.provide(tree, connection);
         Scripts.requireSmallExpansion(tree);
-        limits = ValueSizes.limits(tree, database.memoryBytes());
-        connection.setValueLimit(valueLimitBytes());
+        collects = new ValueSizes(tree, database.memoryBytes()).collects();
         if (SessionValues.needsVariable(text.sql())) {
             DuckConnection.execute(
                     connection.jdbc(),
@@ -167,10 +166,6 @@ final class DuckQuery implements Rows {
                             + Token.string(SessionValues.variable(
                                     context, context.relations(), database.policies(), text.sql())));
         }
-    }
-
-    private long valueLimitBytes() {
-        return limits.generatorBytes() > 0 ? limits.generatorBytes() : ValueSizes.maxValueBytes(database.memoryBytes());
     }
 
     private void betweenChunks() {
@@ -214,8 +209,8 @@ final class DuckQuery implements Rows {
     void start() {
         columns = prepare(prepared -> {
             List<ResultColumn> found = isExplained ? PLAN : DuckValues.columns(prepared.getMetaData());
-            String select = DuckValues.withoutZones(prepared.getMetaData());
-            String filter = limits.collects() && !isExplained ? sizeFilter(found) : "";
+            String select = DuckValues.intact(found);
+            String filter = collects && !isExplained ? sizeFilter(found) : "";
             if (select != null || !filter.isEmpty()) {
                 prepared.close();
                 text = query.between(Objects.requireNonNullElse(select, "SELECT *") + " FROM (", ")" + filter);
@@ -311,10 +306,7 @@ final class DuckQuery implements Rows {
             return ofKernel;
         }
         String message = String.valueOf(cause.getMessage());
-        if (message.contains("millrace: value too large")) {
-            return ValueSizes.tooLarge(String.format(
-                    Locale.ROOT, "a generated string or list may have %,d bytes here", valueLimitBytes()));
-        } else if (message.contains("millrace: result too large")) {
+        if (message.contains("millrace: result too large")) {
             return ValueSizes.tooLarge(String.format(
                     Locale.ROOT,
                     "a value of the result may have %,d bytes",

@@ -70,9 +70,7 @@ final class DuckText {
         JsonNode error = details(text);
         String[] lines = error.path("exception_message").asText(text).strip().split("\n", 2);
         int offset = offsetOf(error.path("position").asLong(-1));
-        if (lines[0].contains("millrace_sum_type")) {
-            return new SqlFailure(SqlState.UNKNOWN_FUNCTION, "sum takes numbers", null, offset);
-        }
+
         Matcher raised = RAISED.matcher(lines[0]);
         if (raised.matches()) {
             for (SqlState named : SqlState.values()) {

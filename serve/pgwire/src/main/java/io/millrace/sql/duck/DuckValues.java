@@ -1,15 +1,13 @@
 package io.millrace.sql.duck;
 
-import com.fasterxml.jackson.databind.util.RawValue;
+import io.millrace.plan.postgres.Interval;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.type.BaseType;
-import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextValues;
 import java.sql.Array;
-import java.sql.Blob;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
@@ -17,12 +15,9 @@ import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.duckdb.DuckDBStruct;
 import org.jspecify.annotations.Nullable;
 
 /** What DuckDB's driver gives, as the values that {@code BaseType} describes. */
@@ -41,26 +36,25 @@ final class DuckValues {
     }
 
     /**
-     * The driver converts instants, and timestamps within other values, by way of the JVM's time zone, and is an hour off around a
-     * change of its clocks. This selects them from a result in forms that arrive intact; null if there are none.
+     * The driver converts instants by way of the JVM's time zone, and is an hour off around a change of its clocks. This selects them, and nested values, from a
+     * result in forms that arrive intact; null if there are none.
      */
-    static @Nullable String withoutZones(ResultSetMetaData result) throws SQLException {
+    static @Nullable String intact(List<ResultColumn> columns) {
         List<String> items = new ArrayList<>();
-        for (int i = 1; i <= result.getColumnCount(); i++) {
-            SqlType type = SqlType.ofDuck(result.getColumnTypeName(i));
-            String item = "#" + i;
-            if (!result.getColumnTypeName(i).contains("TIMESTAMP")) {
-                items.add(item);
-            } else if (type.isArray()) {
-                items.add("CAST(" + item + " AS VARCHAR[])");
-            } else {
-                items.add(
-                        switch (type.base()) {
-                            case TIMESTAMPTZ -> "timezone('UTC', " + item + ")";
-                            case JSON -> "to_json(" + item + ")";
-                            default -> item;
-                        });
-            }
+        for (ResultColumn column : columns) {
+            String item = "#" + (items.size() + 1);
+            boolean isArray = column.type().isArray();
+            items.add(
+                    switch (column.type().base()) {
+                        case TIMESTAMP, TIMESTAMPTZ ->
+                            isArray
+                                    ? "CAST(" + item + " AS VARCHAR[])"
+                                    : column.type().base() == BaseType.TIMESTAMP
+                                            ? item
+                                            : "timezone('UTC', " + item + ")";
+                        case JSON -> "to_json(" + item + ")";
+                        default -> item;
+                    });
         }
         return items.stream().allMatch(item -> item.startsWith("#")) ? null : "SELECT " + String.join(", ", items);
     }
@@ -85,52 +79,28 @@ final class DuckValues {
         if (value == null) {
             return null;
         } else if (type.isArray()) {
-            return ((List<?>) plain(value))
-                    .stream()
-                            .map(element -> element instanceof String text ? ofText(text, type.element()) : element)
-                            .toList();
+            return Stream.of((Object[]) ((Array) value).getArray())
+                    .map(element -> element instanceof String text ? ofText(text, type.element()) : element)
+                    .toList();
         }
         return switch (type.base()) {
             // A java.sql.Timestamp cannot be a time that the JVM's zone skips.
             case TIMESTAMP -> result.getObject(column, LocalDateTime.class);
             case TIMESTAMPTZ -> result.getObject(column, LocalDateTime.class).atOffset(ZoneOffset.UTC);
-            case JSON -> JsonValues.write(plain(value)).toString();
+            case BYTEA -> result.getBytes(column);
             case INTERVAL -> ofText(value.toString(), type);
             case INT2VECTOR ->
                 Stream.of((Object[]) ((Array) value).getArray())
                         .map(String::valueOf)
                         .collect(Collectors.joining(" "));
-            case TEXT -> result.getString(column);
-            default -> plain(value);
+            case TEXT, JSON -> result.getString(column);
+            default -> value;
         };
     }
 
     private static Object ofText(String text, SqlType type) {
         return type.base() == BaseType.INTERVAL
-                ? TextForms.interval(text)
+                ? Interval.parse(text).toString()
                 : TextValues.read(text, type, ZoneOffset.UTC);
-    }
-
-    private static @Nullable Object plain(@Nullable Object value) throws SQLException {
-        if (value instanceof Blob blob) {
-            return blob.length() == 0 ? new byte[0] : blob.getBytes(1, (int) blob.length());
-        } else if (value instanceof org.duckdb.JsonNode json) {
-            return new RawValue(json.toString());
-        } else if (value instanceof DuckDBStruct struct) {
-            return plain(struct.getMap());
-        } else if (value instanceof Array array) {
-            List<@Nullable Object> elements = new ArrayList<>();
-            for (Object element : (Object[]) array.getArray()) {
-                elements.add(plain(element));
-            }
-            return elements;
-        } else if (value instanceof Map<?, ?> map) {
-            Map<Object, @Nullable Object> fields = new LinkedHashMap<>();
-            for (Map.Entry<?, ?> field : map.entrySet()) {
-                fields.put(plain(field.getKey()), plain(field.getValue()));
-            }
-            return fields;
-        }
-        return value;
     }
 }

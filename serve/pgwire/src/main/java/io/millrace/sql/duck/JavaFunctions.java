@@ -10,15 +10,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
-import org.duckdb.DuckDBColumnType;
 import org.duckdb.DuckDBFunctions;
-import org.duckdb.DuckDBLogicalType;
 import org.duckdb.DuckDBScalarFunctionBuilder;
 import org.jspecify.annotations.Nullable;
 
 /** The scalar functions that macros call and that SQL cannot express. {@link QueryGuard} keeps clients from calling them directly. */
 final class JavaFunctions {
-    private static final String TOO_LARGE = "millrace: value too large";
+    private static final String TOO_LARGE =
+            "the query needs too much memory: the result of format is far longer than its arguments";
 
     private JavaFunctions() {}
 
@@ -26,33 +25,20 @@ final class JavaFunctions {
         KernelCalls.register(connection);
         try (DuckDBScalarFunctionBuilder builder = DuckDBFunctions.scalarFunction()) {
             builder.withName("millrace_format")
-                    .withParameters(String.class, Long.class)
+                    .withParameter(String.class)
                     .withReturnType(String.class)
-                    .withFunction(JavaFunctions::format)
+                    .withFunction((String request) -> format(request))
                     .register(connection);
-        }
-        try (DuckDBScalarFunctionBuilder builder = DuckDBFunctions.scalarFunction()) {
-            builder.withName("millrace_text")
-                    .withParameters(String.class, String.class)
-                    .withReturnType(String.class)
-                    .withFunction(
-                            (String type, @Nullable String text) -> text == null ? null : TextForms.of(type, text))
-                    .register(connection);
-        }
-
-        for (DuckDBColumnType type : List.of(
-                DuckDBColumnType.BOOLEAN,
-                DuckDBColumnType.TINYINT,
-                DuckDBColumnType.SMALLINT,
-                DuckDBColumnType.INTEGER,
-                DuckDBColumnType.BIGINT,
-                DuckDBColumnType.DOUBLE)) {
-            registerSumType(connection, type);
         }
     }
 
+    /** The longest result of {@code format} for a template and arguments of some length. */
+    static double maxFormatted(double length) {
+        return 3 * length + 100;
+    }
+
     /** @param request a JSON array of the template and its arguments */
-    private static @Nullable String format(String request, Long maxLength) {
+    private static @Nullable String format(String request) {
         try {
             List<@Nullable String> all = Arrays.asList(Json.mapper().readValue(request, String[].class));
             String template = all.get(0);
@@ -60,7 +46,7 @@ final class JavaFunctions {
                 return null;
             }
             FormatTemplate call = new FormatTemplate(template, all.subList(1, all.size()));
-            if (call.length() <= maxLength) {
+            if (call.length() <= maxFormatted(request.length())) {
                 return call.result();
             }
         } catch (JsonProcessingException e) {
@@ -71,20 +57,5 @@ final class JavaFunctions {
                     DuckText.raised(new SqlFailure(state, String.valueOf(e.getMessage()))), e);
         }
         throw new IllegalArgumentException(DuckText.raised(new SqlFailure(SqlState.OUT_OF_MEMORY, TOO_LARGE)));
-    }
-
-    /** Only the type of its result is used: see {@code as_summand}. */
-    private static void registerSumType(Connection connection, DuckDBColumnType argument) throws SQLException {
-        try (DuckDBScalarFunctionBuilder builder = DuckDBFunctions.scalarFunction();
-                DuckDBLogicalType result = argument == DuckDBColumnType.BIGINT
-                        ? DuckDBLogicalType.decimal(1, 0)
-                        : DuckDBLogicalType.of(
-                                argument == DuckDBColumnType.BOOLEAN ? argument : DuckDBColumnType.TINYINT)) {
-            builder.withName("millrace_sum_type")
-                    .withParameter(argument)
-                    .withReturnType(result)
-                    .withVectorizedFunction((input, output) -> input.stream().forEach(output::setNull))
-                    .register(connection);
-        }
     }
 }

@@ -27,20 +27,19 @@ final class QueryGuard {
             Set.of("SELECT_NODE", "SET_OPERATION_NODE", "RECURSIVE_CTE_NODE", "CTE_NODE");
     private static final Set<String> TABLE_FUNCTIONS = Set.of(
             "generate_series",
-            "range",
             "unnest",
             "json_each",
-            "json_tree",
             "pg_get_keywords",
             "pg_options_to_table",
             "pg_partition_ancestors");
     private static final Pattern INTERNAL_FUNCTION = Pattern.compile(
-            "millrace_(kernel|format|text|sum_type)|current_setting|getvariable|write_log|setseed|(next|set|curr)val|json_(de)?serialize_.*|get_block_size|duckdb_.*");
+            "millrace_(kernel|format)|current_setting|getvariable|write_log|setseed|(next|set|curr)val|json_(de)?serialize_.*|get_block_size|duckdb_.*");
     private static final Pattern INTERNAL_TABLE = Pattern.compile("(duckdb|pragma|sqlite|pg)_.*");
     private static final Pattern CATALOG_TYPE = Pattern.compile("oid|reg(class|type|namespace)");
 
-    /** Where DuckDB's own functions are, which {@code limits.sql} hides. */
-    private static final Set<String> BUILT_IN = Set.of("main", "system");
+    /** The result of these is as large as an argument says, and DuckDB does not count it against its memory. */
+    private static final Pattern GENERATOR = Pattern.compile(
+            "repeat|[lr]pad|bitstring(_agg)?|range|generate_series|format|printf|(list_|array_)?(resize|transform|apply|reduce)");
 
     private final DuckText query;
     private final BiFunction<String, Integer, SqlFailure> otherTable;
@@ -129,19 +128,24 @@ final class QueryGuard {
 
     private void visit(JsonNode node) {
         String type = node.path("type").asText();
+        String function = name(node, "function_name");
         if (type.endsWith("_NODE") && !READING_NODES.contains(type)) {
             throw SqlFailure.readOnly(type.split("_", 2)[0]);
         } else if (type.equals("SHOW_REF")) {
             throw refused("SHOW, DESCRIBE or SUMMARIZE within a query", offset(node));
-        } else if (type.equals("TABLE_FUNCTION")
-                && !TABLE_FUNCTIONS.contains(name(node.path("function"), "function_name"))) {
-            throw refused("table function " + name(node.path("function"), "function_name"), offset(node));
-        } else if (node.has("function_name")
-                && INTERNAL_FUNCTION.matcher(name(node, "function_name")).matches()) {
-            throw refused("function " + name(node, "function_name"), offset(node));
-        } else if (ValueSizes.GENERATORS.contains(name(node, "function_name"))
-                && BUILT_IN.contains(name(node, "schema"))) {
-            throw refused("function " + name(node, "schema") + "." + name(node, "function_name"), offset(node));
+        } else if (type.equals("TABLE_FUNCTION")) {
+            if (!TABLE_FUNCTIONS.contains(name(node.path("function"), "function_name"))) {
+                throw refused("table function " + name(node.path("function"), "function_name"), offset(node));
+            }
+            node.path("function").forEach(this::visit);
+            node.path("subquery").forEach(this::visit);
+            return;
+        } else if (INTERNAL_FUNCTION.matcher(function).matches()
+                || GENERATOR.matcher(function).matches()) {
+            throw refused("function " + function, offset(node));
+        } else if (name(node, "type_name").equals("array")
+                && node.path("children").size() > 1) {
+            throw refused("an array of a fixed size", offset(node));
         } else if (type.equals("BASE_TABLE")) {
             checkTable(node);
         }

@@ -10,11 +10,10 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
-import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.TextValues;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -29,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The functions whose values the session knows and DuckDB does not. They become literals. */
 final class SessionValues {
-    static final Set<String> USERS = Set.of("current_user", "session_user", "current_role");
+    static final Set<String> WORDS =
+            Set.of("current_user", "session_user", "current_role", "current_schema", "current_catalog");
     static final Set<String> FUNCTIONS =
             Set.of("millrace_epoch", "current_setting", "pg_backend_pid", "now", "transaction_timestamp");
 
@@ -107,70 +107,60 @@ final class SessionValues {
     /** What stands for a word; null if it is an ordinary one. */
     @Nullable
     String ofWord(Token word) {
-
-        if (word.isOneOf(USERS) || (word.is("user") && named.isEmpty())) {
-            return text(
-                    word.is("session_user") ? context.settings().get("session_authorization") : currentUser(context));
-        }
-        if (word.is("current_schema")) {
-            return "(current_schemas(false)[1])";
-        }
+        String name = word.text().toLowerCase(Locale.ROOT);
         if (word.isOneOf(CLOCKS.keySet())) {
-            return "CAST(" + now() + " AS " + CLOCKS.get(word.text().toLowerCase(Locale.ROOT)) + ")";
+            return "CAST(" + literal("now", List.of()) + " AS " + CLOCKS.get(name) + ")";
         }
-        return word.is("current_catalog") ? text("millrace") : null;
+        return word.isOneOf(WORDS) || word.is("user") ? literal(name, List.of()) : null;
     }
 
-    private String now() {
-        return Arguments.literal(context.transactionStart().atOffset(ZoneOffset.UTC), BaseType.TIMESTAMPTZ.single());
-    }
-
+    /** What stands for a call of one of the {@link #FUNCTIONS}, whose arguments are literals. */
     String ofCall(Token function, List<Token> arguments) {
-        if (function.is("now") || function.is("transaction_timestamp")) {
-            new Tokens(arguments).expectEnd();
-            return now();
-        } else if (function.is("pg_backend_pid")) {
-            return Arguments.literal(context.processId(), BaseType.INT4.single());
-        } else if (function.is("millrace_epoch") && arguments.isEmpty()) {
-            return Arguments.literal(epoch(null, function.offset()), BaseType.INT8.single());
+        List<@Nullable String> texts = new ArrayList<>();
+        for (Tokens tokens = new Tokens(arguments); !tokens.isAtEnd(); tokens.take(",")) {
+            if (texts.isEmpty() && tokens.peek().kind() != Token.Kind.STRING) {
+                throw new SqlFailure(
+                        SqlState.NOT_SUPPORTED,
+                        function.text() + " takes a name in single quotes",
+                        null,
+                        function.offset());
+            }
+            String text = tokens.next().text();
+            texts.add(texts.isEmpty() ? text : String.valueOf(TextValues.bool(text)));
+            tokens.take("::", "text");
         }
-        Tokens tokens = new Tokens(arguments);
-        if (tokens.peek().kind() != Token.Kind.STRING) {
-            throw new SqlFailure(
-                    SqlState.NOT_SUPPORTED,
-                    function.text() + " takes a name in single quotes",
-                    null,
-                    function.offset());
-        }
-        Token name = tokens.next();
-        tokens.take("::", "text");
-        boolean mayBeMissing = tokens.take(",") && TextValues.bool(tokens.next().text());
-        tokens.expectEnd();
-        return function.is("millrace_epoch")
-                ? Arguments.literal(epoch(name.text(), name.offset()), BaseType.INT8.single())
-                : text(setting(name.text(), mayBeMissing, name.offset()));
+        return literal(function.text().toLowerCase(Locale.ROOT), texts);
+    }
+
+    private String literal(String function, List<@Nullable String> arguments) {
+        String type = switch (function) {
+            case "now", "transaction_timestamp" -> "TIMESTAMPTZ";
+            case "pg_backend_pid" -> "INTEGER";
+            case "millrace_epoch" -> "BIGINT";
+            default -> "VARCHAR";
+        };
+        String value = value(function, arguments);
+        return "CAST(" + (value == null ? "NULL" : Token.string(value)) + " AS " + type + ")";
     }
 
     /** Whether {@link #value} computes it. */
     static boolean isKnown(String function) {
-        return USERS.contains(function)
+        return WORDS.contains(function)
                 || FUNCTIONS.contains(function)
-                || Set.of("current_schema", "current_catalog", "current_database", "version")
-                        .contains(function);
+                || Set.of("current_database", "version").contains(function);
     }
 
-    /** For a query that is bound. */
     @Nullable
     String value(String function, List<@Nullable String> arguments) {
-        if (arguments.contains(null)) {
+        if (arguments.stream().anyMatch(Objects::isNull)) {
             return null;
         }
         Object value = switch (function) {
-            case "now" -> context.transactionStart().truncatedTo(ChronoUnit.MICROS);
+            case "now", "transaction_timestamp" -> context.transactionStart().truncatedTo(ChronoUnit.MICROS);
             case "pg_backend_pid" -> context.processId();
-            case "millrace_epoch" -> epoch(arguments.isEmpty() ? null : arguments.get(0), -1);
+            case "millrace_epoch" -> epoch(arguments.isEmpty() ? null : arguments.get(0));
             case "current_setting" ->
-                setting(String.valueOf(arguments.get(0)), arguments.size() > 1 && "true".equals(arguments.get(1)), -1);
+                setting(String.valueOf(arguments.get(0)), arguments.size() > 1 && "true".equals(arguments.get(1)));
             case "current_schema" ->
                 SearchPath.parse(context.settings().getOrDefault(SearchPath.SETTING, ""))
                         .existing(context.relations().schemas())
@@ -185,20 +175,20 @@ final class SessionValues {
         return value == null ? null : value.toString();
     }
 
-    private @Nullable String setting(String name, boolean mayBeMissing, int offset) {
+    private @Nullable String setting(String name, boolean mayBeMissing) {
         String value = context.settings().get(name);
         if (value == null && !mayBeMissing) {
             throw new SqlFailure(
-                    SqlState.UNKNOWN_SETTING, "there is no setting \"" + name + "\"", "SHOW ALL lists them.", offset);
+                    SqlState.UNKNOWN_SETTING, "there is no setting \"" + name + "\"", "SHOW ALL lists them.");
         }
         return value;
     }
 
     /** @param name null for the tables of the statement */
-    private @Nullable Long epoch(@Nullable String name, int offset) {
+    private @Nullable Long epoch(@Nullable String name) {
         if (name != null) {
             return Optional.ofNullable(context.tables().get(name))
-                    .orElseThrow(() -> SqlTables.unknown(name, context.tables().keySet(), offset))
+                    .orElseThrow(() -> SqlTables.unknown(name, context.tables().keySet(), -1))
                     .epoch();
         }
         Collection<TableMoment> tables = named.isEmpty() ? context.tables().values() : named;
@@ -212,13 +202,8 @@ final class SessionValues {
                     SqlState.MALFORMED_QUERY,
                     "the tables belong to several pipelines, and each counts its own epochs",
                     "Name a table: millrace_epoch("
-                            + Token.string(tables.iterator().next().descriptor().name()) + ").",
-                    offset);
+                            + Token.string(tables.iterator().next().descriptor().name()) + ").");
         }
         return epochs.isEmpty() ? null : epochs.get(0);
-    }
-
-    private static String text(@Nullable String value) {
-        return Arguments.literal(value, BaseType.TEXT.single());
     }
 }

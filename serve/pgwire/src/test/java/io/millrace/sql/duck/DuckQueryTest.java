@@ -25,7 +25,8 @@ class DuckQueryTest {
     private final Cancellation cancellation = new Cancellation(() -> {});
     private final DuckQuery query = new DuckQuery(
             database,
-            Statements.of("SELECT count(*) FROM range(1000000) a, range(1000000) b WHERE a.range + b.range = 7")
+            Statements.of(
+                            "SELECT count(*) FROM generate_series(1, 1000000) a(n), generate_series(1, 1000000) b(n) WHERE a.n + b.n = 7")
                     .get(0),
             PlannedRun.OF_CATALOG,
             new QueryContext(
