@@ -95,7 +95,7 @@ public final class MomentQueries {
         ReadPlan plan = new ReadPlan(new QuerySyntax(query), catalog, List.of(), false, tables);
         if (!plan.isReusable()
                 || !map(plan.columns(), ResultColumn::type)
-                        .equals(map(columns, column -> SqlType.forClients(column.type())))) {
+                        .equals(map(columns, column -> SqlType.of(column.resolved())))) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED, "the query reads the clock, or has other types than " + columns);
         }

@@ -91,14 +91,6 @@ public record TextType(int tag) {
         return varchar.matches() ? ofLength(Integer.parseInt(varchar.group(1))) : Optional.empty();
     }
 
-    /** The same, but that of the elements for an array. */
-    public static Optional<TextType> parseElement(String declaration) {
-        return parse(
-                declaration.startsWith("ARRAY<")
-                        ? declaration.substring("ARRAY<".length(), declaration.lastIndexOf('>'))
-                        : declaration);
-    }
-
     /** A type as Flink SQL writes it, with the names of these types in place of their lengths. */
     public static String named(String declaration, Function<TextType, String> name) {
         return DECLARATION

@@ -72,6 +72,11 @@ public enum Kind {
         return isBetween(TIMESTAMP, TIMESTAMPTZ);
     }
 
+    /** Whether it is a date, a time of day, or both. */
+    public boolean isTemporal() {
+        return isBetween(DATE, TIME);
+    }
+
     public boolean isJson() {
         return isBetween(JSON, JSONB);
     }

@@ -26,7 +26,7 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
 
 /**
- * A type of PostgreSQL, and its form in the logical plan. One that Flink lacks is a {@link NamedType}.
+ * A type of PostgreSQL, and its form in the logical plan. One that Flink lacks is a {@link NamedType}. Storage, the wire and DuckDB have mappings from it.
  */
 public record Type(Kind kind, LogicalType logical) {
     public static final int MAX_DIGITS = 38;

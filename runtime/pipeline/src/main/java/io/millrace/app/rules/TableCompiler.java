@@ -41,7 +41,6 @@ import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.BooleanType;
 import org.apache.flink.table.types.logical.LogicalType;
-import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the {@link TableRules} of one editable table. */
@@ -64,7 +63,7 @@ public final class TableCompiler {
         this.project = project;
         this.table = table;
         this.row = GeneratedKey.withColumns(table).stream()
-                .map(column -> new RowBinder.Input(table.name(), column.name(), type(column)))
+                .map(column -> new RowBinder.Input(table.name(), column.name(), column.logical()))
                 .toList();
         this.keyName = table.name() + "_pkey";
     }
@@ -93,12 +92,7 @@ public final class TableCompiler {
      * @throws Refusal if it is wrong
      */
     public RowExpression conversion(Clause expression, TableColumn target) {
-        return compile(expression.expression(), row, type(target));
-    }
-
-    private static LogicalType type(TableColumn column) {
-        return LogicalTypeParser.parse(
-                column.type().replaceAll(" \\*\\w+TIME\\*", ""), TableCompiler.class.getClassLoader());
+        return compile(expression.expression(), row, target.logical());
     }
 
     private CompiledFormula compile(Expr expr, List<RowBinder.Input> inputs, @Nullable LogicalType result) {

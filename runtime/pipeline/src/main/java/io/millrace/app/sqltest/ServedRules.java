@@ -36,7 +36,6 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.types.logical.RowType;
-import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
@@ -83,10 +82,7 @@ final class ServedRules {
     /** For a table that no pipeline of the test writes. */
     static TableSchema schemaOf(TableDescriptor table) {
         List<TableSchema.Column> columns = table.storedColumns().stream()
-                .map(column -> new TableSchema.Column(
-                        column.name(),
-                        LogicalTypeParser.parse(column.type(), ServedRules.class.getClassLoader()),
-                        null))
+                .map(column -> new TableSchema.Column(column.name(), column.logical(), null))
                 .toList();
         List<String> names = columns.stream().map(TableSchema.Column::name).toList();
         return new TableSchema(

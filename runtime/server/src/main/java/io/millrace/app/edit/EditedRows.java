@@ -64,7 +64,7 @@ public final class EditedRows {
         // where that is possible.
         Function<TableColumn, Optional<TextType.Family>> kept = column -> Optional.of(column)
                 .filter(same -> before == null || before.columns().contains(same))
-                .flatMap(same -> TextType.parse(same.type().replaceFirst("^ARRAY<(.*)>.*", "$1")))
+                .flatMap(same -> TextType.of(same.resolved().scalar().logical()))
                 .map(TextType::family);
         TableRules tolerant = rules.withoutCanonical(
                 column -> kept.apply(column).filter(ONCE_UNCHECKED::contains).isPresent());

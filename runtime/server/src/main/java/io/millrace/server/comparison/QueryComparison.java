@@ -13,6 +13,8 @@ import io.millrace.engine.recovery.InputProgress;
 import io.millrace.engine.recovery.StoredProgress;
 import io.millrace.engine.run.Alignment;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.plan.type.Type;
+import io.millrace.plan.type.TypeText;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.VerifyControl;
@@ -177,7 +179,8 @@ final class QueryComparison {
     private List<String> columns(boolean onlyFloating) {
         return table.columns().stream()
                 .filter(column -> column.kind() == PlannedTable.Kind.PHYSICAL && !ServedFormat.isHidden(column.name()))
-                .filter(column -> !onlyFloating || column.type().matches("(FLOAT|DOUBLE)( NOT NULL)?"))
+                .filter(column -> !onlyFloating
+                        || Type.of(TypeText.parse(column.type())).kind().isFloat())
                 .map(PlannedTable.Column::name)
                 .toList();
     }

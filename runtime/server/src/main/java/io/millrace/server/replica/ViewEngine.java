@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import org.apache.flink.table.api.ValidationException;
-import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the plain views that cannot be expanded into a query, such as those in Flink's dialect. The first one loads the planner. Thread-safe. */
@@ -76,8 +75,7 @@ final class ViewEngine implements AutoCloseable {
                 .map(column -> new PlannedTable.Column(
                         column.name(),
                         // Parsed, so that a forged type cannot add SQL.
-                        LogicalTypeParser.parse(column.type(), ClassLoader.getPlatformClassLoader())
-                                .asSerializableString(),
+                        column.logical().asSerializableString(),
                         PlannedTable.Kind.PHYSICAL,
                         null))
                 .toList();

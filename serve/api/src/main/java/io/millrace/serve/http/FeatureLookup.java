@@ -59,7 +59,7 @@ final class FeatureLookup {
                 .toList();
         this.values = new RowFields(columns);
         String timeColumn = wanted.timeColumn();
-        if (timeColumn != null && !column(timeColumn).type().startsWith("TIMESTAMP")) {
+        if (timeColumn != null && !column(timeColumn).kind().isTimestamp()) {
             throw new ApiException(
                     400,
                     "malformed_body",

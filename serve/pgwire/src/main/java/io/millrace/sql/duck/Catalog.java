@@ -232,7 +232,7 @@ final class Catalog {
         int id = id(table.name());
         List<String> columns = new ArrayList<>();
         for (TableColumn column : table.columns()) {
-            SqlType type = SqlType.forClients(column.type());
+            SqlType type = SqlType.of(column.resolved());
             int keyPosition = table.visibleKey().indexOf(column.name()) + 1;
             columns.add(row(
                     id,
@@ -241,7 +241,7 @@ final class Catalog {
                     type.oid(),
                     type.modifier(),
                     type.bytes(),
-                    keyPosition > 0 || column.type().endsWith("NOT NULL"),
+                    keyPosition > 0 || !column.logical().isNullable(),
                     keyPosition));
         }
         return columns;

@@ -5,6 +5,7 @@ import io.millrace.serve.store.ColumnVector;
 import io.millrace.serve.store.RowSnapshot;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.store.ValueType;
+import io.millrace.serve.table.TableColumn;
 import io.millrace.sql.table.GeneratedKey;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTable;
@@ -127,7 +128,7 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
             Scannable table = reading.tables.apply(
                     info.getParameter(0).getString(), info.getParameter(1).getInt());
             List<ValueType> types = GeneratedKey.withColumns(table.descriptor()).stream()
-                    .map(column -> ValueType.of(column.type()))
+                    .map(TableColumn::storage)
                     .toList();
             for (int i = 0; i < types.size(); i++) {
                 DuckVectors.declare(info, "c" + i, types.get(i));

@@ -28,16 +28,16 @@ import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
-import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.jspecify.annotations.Nullable;
 
 /** Checks values against a table's column types, and encodes them as the JSON of its topic. Equal keys get equal bytes. */
 public final class RowEncoding {
-    private static final Pattern SIZED = Pattern.compile("(?:ARRAY<)*([A-Z_]+)\\((\\d+).*");
+
     private static final int MAX_YEAR = 9_999;
 
     private static final int NANO_DIGITS = 9;
@@ -46,25 +46,21 @@ public final class RowEncoding {
     private final List<TableColumn> columns;
     private final List<SqlType> types;
     private final List<SqlType> clientTypes;
-    private final Map<Integer, Type> boundTypes = new ConcurrentHashMap<>();
+    private final List<LogicalType> declared;
     private final List<Integer> keyColumns;
-    /** The length or precision of each column, or of its elements. */
-    private final int[] sizes;
 
     public RowEncoding(TableDescriptor table) {
         this.table = table;
         this.columns = GeneratedKey.withColumns(table);
-        this.types =
-                columns.stream().map(column -> SqlType.ofFlink(column.type())).toList();
+        this.types = columns.stream()
+                .map(column -> SqlType.stored(column.resolved()))
+                .toList();
         this.clientTypes = columns.stream()
-                .map(column -> SqlType.forClients(column.type()).withoutDigits())
+                .map(column -> SqlType.of(column.resolved()).withoutDigits())
                 .toList();
         List<String> names = columns.stream().map(TableColumn::name).toList();
         this.keyColumns = table.primaryKey().stream().map(names::indexOf).toList();
-        this.sizes = columns.stream()
-                .map(column -> SIZED.matcher(column.type()))
-                .mapToInt(sized -> sized.matches() ? Integer.parseInt(sized.group(2)) : Integer.MAX_VALUE)
-                .toArray();
+        this.declared = columns.stream().map(TableColumn::logical).toList();
     }
 
     /** The number of values in a row. */
@@ -82,10 +78,7 @@ public final class RowEncoding {
     }
 
     Type boundType(int column) {
-        return boundTypes.computeIfAbsent(
-                column,
-                first -> Type.of(
-                        LogicalTypeParser.parse(columns.get(column).type(), RowEncoding.class.getClassLoader())));
+        return Type.of(declared.get(column));
     }
 
     List<Integer> keyColumns() {
@@ -246,21 +239,23 @@ public final class RowEncoding {
     Object fit(@Nullable Object value, int index) {
         TableColumn column = columns.get(index);
         if (value != null
-                && (types.get(index).base() == BaseType.JSON || column.type().contains("INTERVAL"))) {
+                && (types.get(index).base() == BaseType.JSON
+                        || LogicalTypeChecks.hasNested(
+                                declared.get(index), type -> type.is(LogicalTypeFamily.INTERVAL)))) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED,
                     "column \"" + column.name() + "\" of type " + column.type() + " cannot be written",
                     "Editable tables take numbers, text, bytes, booleans, times and arrays of these.");
         }
-        return fit(value, column.type(), index);
+        return fit(value, declared.get(index), index);
     }
 
     /** @param type that of the column, or of its elements */
-    private @Nullable Object fit(@Nullable Object value, String type, int index) {
+    private @Nullable Object fit(@Nullable Object value, LogicalType type, int index) {
         TableColumn column = columns.get(index);
-        int size = sizes[index];
+
         if (value == null) {
-            if (type.endsWith(" NOT NULL")) {
+            if (!type.isNullable()) {
                 throw new SqlFailure(
                         SqlState.NOT_NULL_VIOLATION,
                         "null value in column \"" + column.name() + "\" of relation \"" + table.name()
@@ -268,7 +263,7 @@ public final class RowEncoding {
             }
             return null;
         } else if (value instanceof List<?> elements) {
-            String element = type.substring("ARRAY<".length(), type.lastIndexOf('>'));
+            LogicalType element = type.getChildren().get(0);
             List<@Nullable Object> fitted = new ArrayList<>();
             elements.forEach(each -> fitted.add(fit(each, element, index)));
             return fitted;
@@ -277,15 +272,17 @@ public final class RowEncoding {
         int length = value instanceof String text
                 ? text.codePointCount(0, text.length())
                 : value instanceof byte[] bytes ? bytes.length : 0;
-        if (length > size) {
+        if (length > 0 && length > LogicalTypeChecks.getLength(type)) {
             throw new SqlFailure(
                     SqlState.TOO_LONG, "value too long for column \"" + column.name() + "\" of type " + column.type());
         }
-        Object fitted = value instanceof Temporal time ? rounded(time, size) : value;
+        Object fitted = value instanceof Temporal time && time.isSupported(ChronoField.NANO_OF_SECOND)
+                ? rounded(time, LogicalTypeChecks.getPrecision(type))
+                : value;
         if (value instanceof BigDecimal decimal) {
             fitted = scaled(decimal, index);
         }
-        if (!isInRange(fitted, type, size)) {
+        if (!isInRange(fitted, type)) {
             throw new SqlFailure(
                     SqlState.OUT_OF_RANGE,
                     "value out of range for column \"" + column.name() + "\" of type " + column.type());
@@ -310,21 +307,19 @@ public final class RowEncoding {
         return scaled;
     }
 
-    private static boolean isInRange(Object value, String type, int size) {
+    private static boolean isInRange(Object value, LogicalType type) {
         if (value instanceof BigDecimal decimal) {
-            return decimal.precision() <= size;
+            return decimal.precision() <= LogicalTypeChecks.getPrecision(type);
         } else if (value instanceof Temporal time && time.isSupported(ChronoField.YEAR)) {
             int year = time.get(ChronoField.YEAR);
             return (year >= 0 && year <= MAX_YEAR) || InfiniteTime.ofYear(year) != null;
         }
-        return !(type.startsWith("TINYINT") && value instanceof Number n && n.byteValue() != n.longValue());
+        return !(type.is(LogicalTypeRoot.TINYINT) && value instanceof Number n && n.byteValue() != n.longValue());
     }
 
     /** A time of day is truncated, since rounding could wrap it around midnight. */
     private static Temporal rounded(Temporal time, int digits) {
-        if (digits >= NANO_DIGITS || !time.isSupported(ChronoField.NANO_OF_SECOND)) {
-            return time;
-        }
+
         int unit = BigInteger.TEN.pow(NANO_DIGITS - digits).intValue();
         int excess = time.get(ChronoField.NANO_OF_SECOND) % unit;
         boolean roundsUp = excess >= unit / 2 && time.isSupported(ChronoField.YEAR);

@@ -75,8 +75,7 @@ public final class ReadPlan {
             throw tooDeep();
         }
         this.arguments = arguments;
-        this.columns = zip(
-                bound.names(), bound.types(), (name, type) -> new ResultColumn(name, SqlType.forClients(type.sql())));
+        this.columns = zip(bound.names(), bound.types(), (name, type) -> new ResultColumn(name, SqlType.of(type)));
         this.computed = catalog.computed();
         this.views = catalog.views();
         this.isReusable = !catalog.hasGivenClock() && readsOnlyServed();

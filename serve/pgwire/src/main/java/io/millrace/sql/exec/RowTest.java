@@ -151,7 +151,7 @@ public final class RowTest {
         columns.addAll(scan.positions());
         List<ValueType> types = map(
                 scan.positions(),
-                position -> ValueType.of(table.storedColumns().get(position).type()));
+                position -> table.storedColumns().get(position).storage());
         return StepCompiler.leaf("Row", (frame, consumer) -> {
             PermittedRows.Cells row = (PermittedRows.Cells) requireNonNull(frame.registers[rowRegister]);
             for (int i = 0; i < registers.length; i++) {

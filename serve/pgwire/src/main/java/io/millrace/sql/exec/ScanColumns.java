@@ -74,12 +74,11 @@ final class ScanColumns {
                     new Read(
                             register,
                             column.type(),
-                            Attribute.column(
-                                    position, ValueType.of(stored.get(position).type()), () -> {
-                                        if (isStrict) {
-                                            throw invalid(position);
-                                        }
-                                    })));
+                            Attribute.column(position, stored.get(position).storage(), () -> {
+                                if (isStrict) {
+                                    throw invalid(position);
+                                }
+                            })));
         }
     }
 
@@ -93,7 +92,7 @@ final class ScanColumns {
 
     private SqlFailure invalid(int position) {
         TableColumn column = table.storedColumns().get(position);
-        return SqlTable.notOfType(new ResultColumn(column.name(), SqlType.ofFlink(column.type())));
+        return SqlTable.notOfType(new ResultColumn(column.name(), SqlType.stored(column.resolved())));
     }
 
     /** What puts some columns of a row into their registers. */
@@ -132,7 +131,7 @@ final class ScanColumns {
         } else if (value instanceof InputReference column) {
             return requireNonNull(byRegister.get(column.index())).stored;
         }
-        Attribute wanted = Attribute.computed(identity(value), StoredValues.storage(value.type()), row -> null);
+        Attribute wanted = Attribute.computed(identity(value), ValueType.of(value.type()), row -> null);
         return indexes.stream()
                 .flatMap(index -> index.terms().stream())
                 .map(SortKey::attribute)
@@ -164,7 +163,7 @@ final class ScanColumns {
     /** The term of an index. A row for which the expression fails is indexed as NULL. */
     Attribute indexed(Expression given) {
         Expression value = withoutCasts(given);
-        ValueType type = StoredValues.storage(value.type());
+        ValueType type = ValueType.of(value.type());
         if (value instanceof InputReference column) {
             return Attribute.column(
                     requireNonNull(byRegister.get(column.index())).stored.column(), type);

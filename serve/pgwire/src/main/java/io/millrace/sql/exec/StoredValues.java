@@ -36,10 +36,6 @@ final class StoredValues {
                         || array.getElementType().is(LogicalTypeFamily.BINARY_STRING));
     }
 
-    static ValueType storage(LogicalType type) {
-        return ValueType.of(type.asSummaryString());
-    }
-
     /** @throws IllegalArgumentException if a nested value does not fit its type */
     static Object value(Object cell, ValueType stored, LogicalType type) {
         return switch (stored.kind()) {
@@ -65,7 +61,7 @@ final class StoredValues {
     }
 
     private static List<@Nullable Object> elements(byte[] json, LogicalType type) {
-        ValueType stored = storage(type);
+        ValueType stored = ValueType.of(type);
         List<@Nullable Object> values = new ArrayList<>();
         for (byte[] text : JsonFields.elements(json)) {
             values.add(parsed(text, stored, type));
@@ -78,7 +74,7 @@ final class StoredValues {
         byte[][] texts = new byte[1][];
         new JsonFields(List.of(new ResultColumn(name, BaseType.TEXT.single())))
                 .read(json.getBytes(StandardCharsets.UTF_8), texts);
-        return parsed(texts[0], storage(type), type);
+        return parsed(texts[0], ValueType.of(type), type);
     }
 
     private static @Nullable Object parsed(byte @Nullable [] text, ValueType stored, LogicalType type) {
@@ -94,12 +90,12 @@ final class StoredValues {
 
     /** Whether {@link #compared} can search for its values. */
     static boolean isSearchable(LogicalType type) {
-        return storage(type).kind() != ValueType.Kind.JSON;
+        return ValueType.of(type).kind() != ValueType.Kind.JSON;
     }
 
     /** Whether its cells have the order and the ties of its values. Base64 has neither, and a cell can be more precise than a time. */
     static boolean keepsOrder(LogicalType type) {
-        return isSearchable(type) && !type.is(LogicalTypeFamily.BINARY_STRING) && !isFiner(storage(type));
+        return isSearchable(type) && !type.is(LogicalTypeFamily.BINARY_STRING) && !isFiner(ValueType.of(type));
     }
 
     /** Whether a thousand cells stand for one value. */

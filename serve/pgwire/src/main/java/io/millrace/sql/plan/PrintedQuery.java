@@ -8,6 +8,7 @@ import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.type.NamedType;
+import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.sql.type.SqlType;
 import java.sql.ResultSet;
@@ -41,8 +42,8 @@ public final class PrintedQuery {
         List<String> items = new ArrayList<>();
         for (Column column : query.columns()) {
             LogicalType type = NamedType.erased(column.type());
-            boolean isNested = type instanceof ArrayType
-                    && !SqlType.ofFlink(type.asSummaryString()).isArray();
+            boolean isNested =
+                    type instanceof ArrayType && !SqlType.stored(Type.of(type)).isArray();
             String name = NodePrinter.name(column);
             types.add(isNested ? VarCharType.STRING_TYPE : type);
             items.add(

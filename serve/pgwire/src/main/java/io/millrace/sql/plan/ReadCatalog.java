@@ -41,7 +41,6 @@ import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.VarCharType;
-import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.jspecify.annotations.Nullable;
 
 /** What one binding of a client's query can name: the served tables, and the definitions of the project. */
@@ -134,10 +133,7 @@ public final class ReadCatalog implements Catalog {
                                 || (type.family() == TextType.Family.ENUM
                                         && definitions.types().labels(type).isEmpty()))
                         .isPresent();
-        return isText
-                ? VarCharType.STRING_TYPE
-                : LogicalTypeParser.parse(column.type(), ReadCatalog.class.getClassLoader())
-                        .copy(true);
+        return isText ? VarCharType.STRING_TYPE : column.logical().copy(true);
     }
 
     /** For the hint at an unknown table. */

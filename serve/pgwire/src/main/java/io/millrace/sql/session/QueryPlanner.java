@@ -70,17 +70,6 @@ final class QueryPlanner {
         this.declared = new ArrayList<>(declared);
     }
 
-    /** The binder's type for one that a client has declared. */
-    private static Type typeOf(SqlType declared) {
-        Type element = Type.of(
-                switch (declared.base()) {
-                    case VARCHAR, NAME, CHAR, INT2VECTOR -> Kind.TEXT;
-                    case OID -> Kind.INT8;
-                    default -> Kind.valueOf(declared.base().name());
-                });
-        return declared.isArray() ? element.array() : element;
-    }
-
     /** What is known about the query under the present catalog and settings. */
     PlanCache.Statement cached() {
         PlanCache.Scope scope = session.planScope(query);
@@ -171,7 +160,7 @@ final class QueryPlanner {
                         position,
                         isOfBytes
                                 ? BaseType.BYTEA.single().array()
-                                : SqlType.forClients(type.sql()).withoutDigits());
+                                : SqlType.of(type).withoutDigits());
             }
         });
     }
@@ -188,8 +177,7 @@ final class QueryPlanner {
 
     private List<@Nullable Type> declaredTypes(boolean convertsText) {
         List<@Nullable Type> types = new ArrayList<>();
-        declared.forEach(
-                type -> types.add(type == null || (convertsText && isText(typeOf(type))) ? null : typeOf(type)));
+        declared.forEach(type -> types.add(type == null || (convertsText && isText(type.type())) ? null : type.type()));
         return types;
     }
 

@@ -29,7 +29,7 @@ public record GivenRows(List<@Nullable Object[]> rows) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         for (int i = 0; i < columns.size(); i++) {
             TableColumn column = columns.get(i);
-            boolean isNested = SqlType.ofFlink(column.type()).base() == BaseType.JSON;
+            boolean isNested = SqlType.stored(column.resolved()).base() == BaseType.JSON;
             json.set(
                     column.name(),
                     JsonValues.write(isNested && row[i] instanceof String text ? new RawValue(text) : row[i]));

@@ -9,7 +9,6 @@ import io.millrace.serve.store.RowLayout;
 import io.millrace.serve.store.RowOrigin;
 import io.millrace.serve.store.RowSnapshot;
 import io.millrace.serve.store.RowTable;
-import io.millrace.serve.store.ValueType;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
@@ -58,10 +57,7 @@ public record Overlay(Restriction kept, RowSnapshot added) {
     public static RowSnapshot snapshot(TableDescriptor table, Iterable<byte[]> rows) {
         List<TableColumn> columns = GeneratedKey.withColumns(table);
         RowCodec codec = new RowCodec(new RowLayout(
-                map(columns, TableColumn::name),
-                map(columns, column -> ValueType.of(column.type())),
-                columns.size(),
-                List.of()));
+                map(columns, TableColumn::name), map(columns, TableColumn::storage), columns.size(), List.of()));
         RowTable stored = new RowTable(codec);
         RowOrigin origin = new RowOrigin(0, 0, 0, 0);
         try {

@@ -41,14 +41,14 @@ public final class SqlTable {
 
     public static List<ResultColumn> columns(TableDescriptor table) {
         return table.columns().stream()
-                .map(column -> new ResultColumn(column.name(), SqlType.ofFlink(column.type())))
+                .map(column -> new ResultColumn(column.name(), SqlType.stored(column.resolved())))
                 .toList();
     }
 
     /** With the types that clients get. */
     public static List<ResultColumn> forClients(TableDescriptor table) {
         return table.columns().stream()
-                .map(column -> new ResultColumn(column.name(), SqlType.forClients(column.type())))
+                .map(column -> new ResultColumn(column.name(), SqlType.of(column.resolved())))
                 .toList();
     }
 

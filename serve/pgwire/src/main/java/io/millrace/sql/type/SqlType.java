@@ -1,6 +1,6 @@
 package io.millrace.sql.type;
 
-import io.millrace.plan.postgres.TextType;
+import io.millrace.plan.type.Kind;
 import io.millrace.plan.type.Type;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -8,54 +8,56 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type of a column or parameter. An array has one dimension and is a {@link List} in Java; what is nested in any other way is JSON.
+ * A {@link Type} on the wire, or one that only the catalog has. An array has one dimension and is a {@link List} in Java; what is nested in any other way is JSON.
  *
  * @param precision of a decimal, or the length of a {@code char(n)}; 0 if it has none
  */
 public record SqlType(BaseType base, boolean isArray, int precision, int scale) {
     private static final Pattern DECIMAL = Pattern.compile("DECIMAL\\((\\d+), ?(\\d+)\\).*");
 
-    /** Of a served column, by the name that Flink has for its type. */
-    public static SqlType ofFlink(String type) {
-        if (type.startsWith("ARRAY<")) {
-            SqlType element = ofFlink(type.substring("ARRAY<".length(), type.lastIndexOf('>')));
-            return element.base == BaseType.BYTEA ? BaseType.JSON.single() : element.array();
-        }
-        return withDigits(
-                type,
-                switch (type.split("[^A-Z_]", 2)[0]) {
-                    case "BOOLEAN" -> BaseType.BOOL;
-                    case "TINYINT", "SMALLINT" -> BaseType.INT2;
-                    case "INT", "INTEGER" -> BaseType.INT4;
-                    case "BIGINT", "INTERVAL" -> BaseType.INT8;
-                    case "FLOAT" -> BaseType.FLOAT4;
-                    case "DOUBLE" -> BaseType.FLOAT8;
-                    case "DECIMAL" -> BaseType.NUMERIC;
-                    case "CHAR", "VARCHAR", "STRING" -> BaseType.TEXT;
-                    case "BINARY", "VARBINARY", "BYTES" -> BaseType.BYTEA;
-                    case "DATE" -> BaseType.DATE;
-                    case "TIME" -> BaseType.TIME;
-                    case "TIMESTAMP" -> type.contains("LOCAL") ? BaseType.TIMESTAMPTZ : BaseType.TIMESTAMP;
-                    case "TIMESTAMP_LTZ" -> BaseType.TIMESTAMPTZ;
-                    default -> BaseType.JSON;
-                });
+    /** As a served table holds it, where the types that Flink lacks are text. */
+    public static SqlType stored(Type type) {
+        return switch (type.kind()) {
+            case BOOL, INT2, INT4, INT8, FLOAT4, FLOAT8, DATE, TIME, TIMESTAMP, TIMESTAMPTZ, BYTEA ->
+                BaseType.valueOf(type.kind().name()).single();
+            case NUMERIC -> new SqlType(BaseType.NUMERIC, false, type.precision(), type.scale());
+            case ARRAY ->
+                type.element().kind() == Kind.BYTEA
+                        ? BaseType.JSON.single()
+                        : stored(type.element()).array();
+            case STRUCT, MAP, OTHER ->
+                (type.logical().is(LogicalTypeFamily.INTERVAL) ? BaseType.INT8 : BaseType.JSON).single();
+            default -> BaseType.TEXT.single();
+        };
     }
 
-    /** The same as clients get it. Enums, {@code citext} and opaque types are text, which is how drivers read the types that they do not know. */
-    public static SqlType forClients(String type) {
-        SqlType stored = ofFlink(type);
-        TextType own = TextType.parseElement(type).orElse(null);
-        if (own == null) {
-            return stored.withoutFreeScale();
-        }
-        return switch (own.family()) {
+    /** As clients get it. Enums, {@code citext} and opaque types are text, which is how drivers read the types that they do not know. */
+    public static SqlType of(Type type) {
+        Type scalar = type.scalar();
+        return switch (scalar.kind()) {
             case JSON, JSONB, UUID, INTERVAL, INET, CIDR, BPCHAR ->
-                new SqlType(BaseType.valueOf(own.family().name()), stored.isArray, own.length(), 0);
-            default -> stored;
+                new SqlType(
+                        BaseType.valueOf(scalar.kind().name()),
+                        type.kind() == Kind.ARRAY,
+                        scalar.stored().length(),
+                        0);
+            default -> stored(type).withoutFreeScale();
         };
+    }
+
+    /** The type of a parameter that a client has declared so. */
+    public Type type() {
+        Type element = Type.of(
+                switch (base) {
+                    case VARCHAR, NAME, CHAR, INT2VECTOR -> Kind.TEXT;
+                    case OID -> Kind.INT8;
+                    default -> Kind.valueOf(base.name());
+                });
+        return isArray ? element.array() : element;
     }
 
     /** Whether a decimal type stands for a {@code numeric} whose scale varies. */
@@ -63,7 +65,7 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
         return precision == Type.NUMERIC.precision() && scale >= Type.NUMERIC.scale();
     }
 
-    public SqlType withoutFreeScale() {
+    private SqlType withoutFreeScale() {
         return isFreeNumeric(precision, scale) ? new SqlType(base, isArray, 0, 0) : this;
     }
 
@@ -78,28 +80,24 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
             return ofDuck(type.substring(0, type.lastIndexOf('['))).array();
         }
         String name = type.split("\\(", 2)[0];
-        return withDigits(
-                type,
-                switch (name) {
-                    case "TINYINT", "UTINYINT" -> BaseType.INT2;
-                    case "USMALLINT" -> BaseType.INT4;
-                    case "ENUM" -> BaseType.CHAR;
-                    case "UBIGINT", "HUGEINT", "UHUGEINT" -> BaseType.NUMERIC;
-                    case "TIMESTAMP_S", "TIMESTAMP_MS", "TIMESTAMP_NS" -> BaseType.TIMESTAMP;
-                    case "STRUCT", "TUPLE", "MAP" -> BaseType.JSON;
-                    default ->
-                        Stream.of(BaseType.values())
-                                .filter(base -> base.duckName.equals(name))
-                                .findFirst()
-                                .orElse(BaseType.TEXT);
-                });
-    }
-
-    private static SqlType withDigits(String type, BaseType base) {
         Matcher digits = DECIMAL.matcher(type);
-        return digits.matches()
-                ? new SqlType(base, false, Integer.parseInt(digits.group(1)), Integer.parseInt(digits.group(2)))
-                : base.single();
+        if (digits.matches()) {
+            return new SqlType(
+                    BaseType.NUMERIC, false, Integer.parseInt(digits.group(1)), Integer.parseInt(digits.group(2)));
+        }
+        BaseType base = switch (name) {
+            case "TINYINT", "UTINYINT" -> BaseType.INT2;
+            case "USMALLINT" -> BaseType.INT4;
+            case "ENUM" -> BaseType.CHAR;
+            case "UBIGINT", "HUGEINT", "UHUGEINT" -> BaseType.NUMERIC;
+            case "STRUCT", "TUPLE", "MAP" -> BaseType.JSON;
+            default ->
+                Stream.of(BaseType.values())
+                        .filter(each -> each.duckName.equals(name))
+                        .findFirst()
+                        .orElse(BaseType.TEXT);
+        };
+        return base.single();
     }
 
     /** Null for a type that is not known here: the statement then says what the parameter is. */

@@ -2,14 +2,13 @@ package io.millrace.sql.type;
 
 import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.ArrayText;
+import io.millrace.plan.postgres.ConversionKernels;
 import io.millrace.plan.postgres.DateKernels;
 import io.millrace.plan.postgres.TimeText;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -24,7 +23,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /** Values in PostgreSQL's text format. */
 public final class TextValues {
@@ -32,9 +30,6 @@ public final class TextValues {
 
     /** DuckDB's infinite values arrive as its first and last days. */
     private static final int INFINITE_YEAR = 290_000;
-
-    private static final Set<String> TRUE = Set.of("t", "true", "y", "yes", "on", "1");
-    private static final Set<String> FALSE = Set.of("f", "false", "n", "no", "off", "0");
 
     private TextValues() {}
 
@@ -131,14 +126,14 @@ public final class TextValues {
         }
         try {
             return switch (type.base()) {
-                case BOOL -> bool(text);
+                case BOOL -> ConversionKernels.textToBoolean(text);
                 case INT2 -> Short.valueOf(text.strip());
                 case INT4 -> Integer.valueOf(text.strip());
                 case INT8, OID -> Long.valueOf(text.strip());
                 case FLOAT4 -> finite(Float.valueOf(floating(text.strip())), text, type);
                 case FLOAT8 -> finite(Double.valueOf(floating(text.strip())), text, type);
                 case NUMERIC -> decimal(text.strip(), type);
-                case BYTEA -> text.startsWith("\\x") ? HexFormat.of().parseHex(text.substring(2)) : unescaped(text);
+                case BYTEA -> ConversionKernels.parseValue(text, "bytea", "");
                 case DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> readTime(text, type.base(), zone);
                 default -> text;
             };
@@ -172,29 +167,8 @@ public final class TextValues {
                 SqlState.OUT_OF_RANGE, "value \"" + text + "\" is out of range for type " + type.sqlName());
     }
 
-    /** The older format of {@code bytea}: a backslash precedes another one, or three octal digits. */
-    private static byte[] unescaped(String text) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        int start = 0;
-        for (int at = text.indexOf('\\'); at >= 0; at = text.indexOf('\\', start)) {
-            bytes.writeBytes(text.substring(start, at).getBytes(StandardCharsets.UTF_8));
-            start = Math.min(text.length(), at + (text.startsWith("\\\\", at) ? 2 : 4));
-            String escape = text.substring(at + 1, start);
-            if (!escape.matches("\\\\|[0-3][0-7][0-7]")) {
-                throw invalid("bytea", text);
-            }
-            bytes.write(escape.length() == 1 ? '\\' : Integer.parseInt(escape, 8));
-        }
-        bytes.writeBytes(text.substring(start).getBytes(StandardCharsets.UTF_8));
-        return bytes.toByteArray();
-    }
-
     public static boolean bool(String text) {
-        String word = text.strip().toLowerCase(Locale.ROOT);
-        if (!TRUE.contains(word) && !FALSE.contains(word)) {
-            throw invalid("boolean", text);
-        }
-        return TRUE.contains(word);
+        return (Boolean) read(text, BaseType.BOOL.single(), ZoneOffset.UTC);
     }
 
     private static BigDecimal decimal(String text, SqlType type) {

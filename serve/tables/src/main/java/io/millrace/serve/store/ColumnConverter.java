@@ -52,7 +52,7 @@ final class ColumnConverter {
     /** Null if the type is nested, or is not stored as this column of the table is. */
     static @Nullable ColumnConverter of(LogicalType source, RowLayout layout, int column) {
         ValueType type = layout.types().get(column);
-        return type.kind() != ValueType.Kind.JSON && type.equals(ValueType.of(source.asSummaryString()))
+        return type.kind() != ValueType.Kind.JSON && type.equals(ValueType.of(source))
                 ? new ColumnConverter(
                         type, column, column < layout.visibleColumns(), source.is(LogicalTypeFamily.BINARY_STRING))
                 : null;

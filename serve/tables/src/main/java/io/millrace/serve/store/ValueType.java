@@ -1,6 +1,8 @@
 package io.millrace.serve.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.flink.table.types.logical.utils.LogicalTypeChecks.getPrecision;
+import static org.apache.flink.table.types.logical.utils.LogicalTypeChecks.getScale;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.millrace.base.Json;
@@ -17,8 +19,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoField;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,6 @@ public record ValueType(Kind kind, int precision, int scale) {
     /** The cell of a value that does not fit its column's type. It sorts and filters like NULL. */
     static final Object INVALID = new Object();
 
-    private static final Pattern NAME = Pattern.compile("([A-Z_]*)(?:\\((\\d{1,2})(?:, ?(\\d{1,2}))?\\))?");
     private static final int LONG_DIGITS = 18;
     private static final int MICRO_DIGITS = 6;
     private static final int MAX_EXPONENT = 1000;
@@ -62,32 +62,21 @@ public record ValueType(Kind kind, int precision, int scale) {
         JSON
     }
 
-    /** @param sqlType as Flink prints it */
-    public static ValueType of(String sqlType) {
-        String upper = sqlType.toUpperCase(Locale.ROOT);
-        Matcher name = NAME.matcher(upper);
-        name.lookingAt();
-        int digits = name.group(2) == null ? -1 : Integer.parseInt(name.group(2));
-        return switch (name.group(1)) {
-            case "BOOLEAN" -> new ValueType(Kind.BOOLEAN, 0, 0);
-            case "TINYINT", "SMALLINT" -> new ValueType(Kind.INTEGER, Short.SIZE, 0);
-            case "INT", "INTEGER" -> new ValueType(Kind.INTEGER, Integer.SIZE, 0);
-            case "BIGINT", "INTERVAL" -> new ValueType(Kind.INTEGER, Long.SIZE, 0);
-            case "FLOAT" -> new ValueType(Kind.FLOAT, 0, 0);
-            case "DOUBLE" -> new ValueType(Kind.DOUBLE, 0, 0);
-            case "DECIMAL" ->
-                new ValueType(
-                        Kind.DECIMAL,
-                        digits < 0 ? 10 : digits,
-                        name.group(3) == null ? 0 : Integer.parseInt(name.group(3)));
-            case "DATE" -> new ValueType(Kind.DATE, 0, 0);
-            case "TIME" -> new ValueType(Kind.TIME, 0, 0);
-            case "TIMESTAMP", "TIMESTAMP_LTZ" ->
-                new ValueType(
-                        upper.contains("LOCAL") || upper.contains("LTZ") ? Kind.TIMESTAMP_LTZ : Kind.TIMESTAMP,
-                        digits < 0 ? MICRO_DIGITS : digits,
-                        0);
-            case "CHAR", "VARCHAR", "STRING", "BINARY", "VARBINARY", "BYTES" -> new ValueType(Kind.TEXT, 0, 0);
+    public static ValueType of(LogicalType type) {
+        return switch (type.getTypeRoot()) {
+            case BOOLEAN -> new ValueType(Kind.BOOLEAN, 0, 0);
+            case TINYINT, SMALLINT -> new ValueType(Kind.INTEGER, Short.SIZE, 0);
+            case INTEGER -> new ValueType(Kind.INTEGER, Integer.SIZE, 0);
+            case BIGINT, INTERVAL_DAY_TIME, INTERVAL_YEAR_MONTH -> new ValueType(Kind.INTEGER, Long.SIZE, 0);
+            case FLOAT -> new ValueType(Kind.FLOAT, 0, 0);
+            case DOUBLE -> new ValueType(Kind.DOUBLE, 0, 0);
+            case DECIMAL -> new ValueType(Kind.DECIMAL, getPrecision(type), getScale(type));
+            case DATE -> new ValueType(Kind.DATE, 0, 0);
+            case TIME_WITHOUT_TIME_ZONE -> new ValueType(Kind.TIME, 0, 0);
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_TIME_ZONE ->
+                new ValueType(Kind.TIMESTAMP, getPrecision(type), 0);
+            case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> new ValueType(Kind.TIMESTAMP_LTZ, getPrecision(type), 0);
+            case CHAR, VARCHAR, BINARY, VARBINARY -> new ValueType(Kind.TEXT, 0, 0);
             default -> new ValueType(Kind.JSON, 0, 0);
         };
     }

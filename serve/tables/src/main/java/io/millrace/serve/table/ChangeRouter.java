@@ -55,7 +55,7 @@ final class ChangeRouter {
 
         Index(List<TableColumn> columns) {
             fields = new RowFields(columns.stream().map(TableColumn::name).toList());
-            types = columns.stream().map(column -> ValueType.of(column.type())).toList();
+            types = columns.stream().map(TableColumn::storage).toList();
         }
 
         int compare(List<Object> left, List<Object> right) {
@@ -116,8 +116,8 @@ final class ChangeRouter {
 
     private List<Route> routes(Restriction.Conjunction ofPolicies, List<RowFilter> filters) {
         List<Map.Entry<TableColumn, List<Object>>> lists = new ArrayList<>();
-        filters.forEach(filter -> lists.add(Map.entry(
-                filter.column(), filter.cells(ValueType.of(filter.column().type())))));
+        filters.forEach(filter -> lists.add(
+                Map.entry(filter.column(), filter.cells(filter.column().storage()))));
         ofPolicies
                 .listedCells()
                 .forEach((position, cells) ->

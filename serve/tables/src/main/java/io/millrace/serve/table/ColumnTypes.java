@@ -29,9 +29,6 @@ public record ColumnTypes(
         Function<Optional<TextType>, Optional<Collation>> collations) {
     public static final ColumnTypes DEFAULT = new ColumnTypes(type -> Optional.empty());
 
-    private static final Set<TextType.Family> STRINGS =
-            Set.of(TextType.Family.COLLATED, TextType.Family.CITEXT, TextType.Family.BPCHAR);
-
     /** For a project without collations. */
     public ColumnTypes(Function<TextType, Optional<List<String>>> labels) {
         this(labels, type -> type.isEmpty() ? Optional.of(Collation.CODE_POINT) : Optional.empty());
@@ -53,7 +50,7 @@ public record ColumnTypes(
     /** The name of a column's type for {@link TypeKernels#sortKey}; empty if it needs no key. */
     private Optional<String> orderCode(TableColumn column) {
         Optional<TextType> own = column.textType();
-        if (own.map(type -> STRINGS.contains(type.family())).orElseGet(column::isString)) {
+        if (column.kind().isString()) {
             Optional<TextType> collated = own.filter(type -> type.family() == TextType.Family.COLLATED);
             Collation collation = collations.apply(collated).orElseThrow(() -> unknownOrder("collation", column));
             if (!collation.isCodePointOrder()) {
@@ -76,7 +73,7 @@ public record ColumnTypes(
 
     /** A column with PostgreSQL's name for its type. */
     public TableColumn named(TableColumn column) {
-        return TextType.parseElement(column.type())
+        return TextType.of(column.resolved().scalar().logical())
                 .map(type -> new TableColumn(
                         column.name(), column.type().replace(type.storage().asSummaryString(), type.toString())))
                 .orElse(column);
@@ -85,9 +82,7 @@ public record ColumnTypes(
     /** Gives a row or a key as HTTP has it: with nested values in place of the texts of {@code json} and {@code jsonb}. */
     public UnaryOperator<byte[]> forHttp(TableDescriptor table) {
         Set<String> nested = table.columns().stream()
-                .filter(column -> TextType.parseElement(column.type())
-                        .filter(TextType::isJson)
-                        .isPresent())
+                .filter(column -> column.resolved().scalar().kind().isJson())
                 .map(TableColumn::name)
                 .collect(Collectors.toSet());
         return nested.isEmpty() ? UnaryOperator.identity() : row -> withNested(row, nested);

@@ -1,6 +1,7 @@
 package io.millrace.serve.table;
 
 import io.millrace.plan.postgres.TextType;
+import io.millrace.plan.type.Kind;
 import io.millrace.serve.store.ValueType;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,11 +52,12 @@ public final class KeySpelling {
             if (column != null && column.textType().isPresent()) {
                 stored.set(i, column.textType().get().canonicalIfValid(parts.get(i)));
             }
-            if (column == null || column.kind() == TableColumn.Kind.TEXT) {
+            if (column == null
+                    || !(column.kind().isNumber() || column.kind().isTemporal() || column.kind() == Kind.BOOL)) {
                 continue;
             }
-            ValueType type = ValueType.of(column.type());
-            if (column.kind() == TableColumn.Kind.TIME || type.parse(parts.get(i)) != null) {
+            ValueType type = column.storage();
+            if (column.kind().isTemporal() || type.parse(parts.get(i)) != null) {
                 Object cell = new RowFilter(column, RowFilter.Comparison.EQ, parts.get(i)).cell(type);
                 stored.set(i, cell == null ? parts.get(i) : type.text(cell));
             }

@@ -86,8 +86,7 @@ public record RowCondition(
         List<Integer> positions = List.copyOf(permitted.columns());
         List<TableColumn> read =
                 positions.stream().map(permitted.table().storedColumns()::get).toList();
-        List<ValueType> types =
-                read.stream().map(column -> ValueType.of(column.type())).toList();
+        List<ValueType> types = read.stream().map(TableColumn::storage).toList();
         RowFields fields = new RowFields(read.stream().map(TableColumn::name).toList());
         return row -> {
             try {
@@ -109,7 +108,7 @@ public record RowCondition(
         List<List<FieldTest>> tests = alternatives.stream()
                 .map(filters -> filters.stream()
                         .map(filter -> {
-                            ValueType type = ValueType.of(filter.column().type());
+                            ValueType type = filter.column().storage();
                             return new FieldTest(
                                     columns.indexOf(filter.column().name()), type, filter.test(type, types));
                         })

@@ -1,6 +1,7 @@
 package io.millrace.serve.table;
 
 import io.millrace.plan.postgres.TextType;
+import io.millrace.plan.type.Kind;
 import io.millrace.serve.store.Attribute;
 import io.millrace.serve.store.Domain;
 import io.millrace.serve.store.Restriction;
@@ -61,13 +62,13 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
         }
         boolean compares =
                 comparison != Comparison.NULL && comparison != Comparison.CONTAINS && comparison != Comparison.IN;
-        if (compares && column.kind() == TableColumn.Kind.NUMBER && !isNumber(value)) {
+        if (compares && column.kind().isNumber() && !isNumber(value)) {
             throw new QueryException(
                     "'" + value + "' is not a number, but column '" + column.name() + "' is " + column.type() + ".",
                     "Compare with a number, for example " + column.name() + ".gt=10.");
         }
-        if (compares && column.kind() == TableColumn.Kind.TIME) {
-            var unused = time(column, ValueType.of(column.type()), value); // checks it
+        if (compares && column.kind().isTemporal()) {
+            var unused = time(column, column.storage(), value); // checks it
         }
     }
 
@@ -184,15 +185,16 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
 
     /** Compares a cell with the value, which may be more precise than the column. */
     private ToIntFunction<Object> order(ValueType type) {
-        return switch (column.kind()) {
-            case NUMBER -> cell -> compareNumbers(type.text(cell), value);
-            case TIME -> {
-                LocalDateTime time = time(column, type, value);
-                yield cell -> time(column, type, type.text(cell)).compareTo(time);
-            }
-            case BOOLEAN -> cell -> type.text(cell).compareToIgnoreCase(value);
-            case TEXT -> cell -> type.text(cell).compareTo(value);
-        };
+        Kind kind = column.kind();
+        if (kind.isNumber()) {
+            return cell -> compareNumbers(type.text(cell), value);
+        } else if (kind.isTemporal()) {
+            LocalDateTime time = time(column, type, value);
+            return cell -> time(column, type, type.text(cell)).compareTo(time);
+        }
+        return kind == Kind.BOOL
+                ? cell -> type.text(cell).compareToIgnoreCase(value)
+                : cell -> type.text(cell).compareTo(value);
     }
 
     private static int compareNumbers(String left, String right) {

@@ -4,7 +4,6 @@ import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.serve.store.RowLayout;
-import io.millrace.serve.store.ValueType;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -127,9 +126,7 @@ public record TableDescriptor(
         List<String> names = storedColumns().stream().map(TableColumn::name).toList();
         return new RowLayout(
                 names,
-                storedColumns().stream()
-                        .map(column -> ValueType.of(column.type()))
-                        .toList(),
+                storedColumns().stream().map(TableColumn::storage).toList(),
                 columns.size(),
                 primaryKey.stream().map(names::indexOf).toList());
     }

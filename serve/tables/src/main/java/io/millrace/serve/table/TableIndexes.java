@@ -7,7 +7,6 @@ import io.millrace.serve.store.RowCodec;
 import io.millrace.serve.store.RowSnapshot;
 import io.millrace.serve.store.SortKey;
 import io.millrace.serve.store.TableFolder;
-import io.millrace.serve.store.ValueType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,7 @@ public final class TableIndexes {
     public interface Compiler {
         /** Where no SQL is answered, nothing can use an expression. */
         Compiler COLUMNS = (table, term) -> Optional.ofNullable(term.isExpression() ? null : table.column(term.text()))
-                .map(column -> Attribute.column(table.columns().indexOf(column), ValueType.of(column.type())));
+                .map(column -> Attribute.column(table.columns().indexOf(column), column.storage()));
 
         /** Empty if the term does not fit the table. */
         Optional<Attribute> compile(TableDescriptor table, ServedIndex.Term term);

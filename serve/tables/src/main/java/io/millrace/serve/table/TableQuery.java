@@ -1,6 +1,7 @@
 package io.millrace.serve.table;
 
 import io.millrace.data.NearestName;
+import io.millrace.plan.type.Kind;
 import io.millrace.serve.store.Attribute;
 import io.millrace.serve.store.RowLayout;
 import io.millrace.serve.store.Selection;
@@ -156,14 +157,16 @@ public record TableQuery(
                 .filter(Objects::nonNull)
                 .toList();
         for (TableColumn column : key) {
-            if (column.kind() == TableColumn.Kind.TIME) {
+            if (column.kind().isTemporal()) {
                 orders.add(new RowOrder(column, true));
             }
         }
         for (TableColumn column : key) {
-            if (column.kind() != TableColumn.Kind.TIME) {
+            if (!column.kind().isTemporal()) {
                 orders.add(new RowOrder(
-                        column, false, !column.isString() || column.textType().isPresent()));
+                        column,
+                        false,
+                        column.kind() != Kind.TEXT || column.textType().isPresent()));
             }
         }
         return orders;

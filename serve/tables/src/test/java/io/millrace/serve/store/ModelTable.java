@@ -3,6 +3,7 @@ package io.millrace.serve.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.plan.type.TypeText;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -98,6 +99,7 @@ final class ModelTable {
         return new RowCodec(new RowLayout(
                 List.of("id", "country", "revenue", "rank"),
                 Stream.of("BIGINT", "STRING", "DECIMAL(38, 2)", "INT")
+                        .map(TypeText::parse)
                         .map(ValueType::of)
                         .toList(),
                 4,

@@ -3,6 +3,7 @@ package io.millrace.serve.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.plan.type.TypeText;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +15,7 @@ class RowCodecTest {
     private final RowCodec codec = new RowCodec(new RowLayout(
             List.of("a", "b", "c", "d", "e", "f", "g", "$h"),
             Stream.of("INT", "DECIMAL(4, 2)", "DECIMAL(38, 1)", "STRING", "DOUBLE", "TIMESTAMP(3)", "BOOLEAN", "BIGINT")
+                    .map(TypeText::parse)
                     .map(ValueType::of)
                     .toList(),
             7,
