@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** pandas, SQLAlchemy and Arrow's ADBC driver create, fill, reflect and read the tables of a running project. The scripts have the checks. */
+/** pandas, SQLAlchemy, Arrow's ADBC driver and Superset create, fill, reflect and read the tables of a running project. The scripts have the checks. */
 @Tag("slow")
 @Tag("extended")
 @Tag(RequiredProgram.TAG)
@@ -35,6 +35,15 @@ class PythonClientsTest {
             run(adbc, "arrow.py", url);
         }
         assertThat(project.resolve("visits.sql")).content().contains("\"$id\" bigint PRIMARY KEY");
+    }
+
+    @Test
+    void supersetDrawsCharts(@TempDir Path project) throws Exception {
+        Path superset = RequiredProgram.findFromCondaForge("superset psycopg2", "superset/bin/python");
+        CommandRun.file(FlinkDialect.exempt(project), "one.sql", "CREATE VIEW one AS SELECT 1 AS n;");
+        try (RunningFolder up = new RunningFolder(project, 0, "--allow-ddl")) {
+            run(superset, "dashboards.py", up.place().sql());
+        }
     }
 
     private static void run(Path python, String script, String url) throws Exception {
