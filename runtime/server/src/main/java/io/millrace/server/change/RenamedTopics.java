@@ -27,7 +27,7 @@ public final class RenamedTopics {
         Stream<PlannedTable> removed =
                 lacking(old, next).filter(table -> defined.stream().noneMatch(each -> isOf(each, table)));
         return removed.flatMap(gone -> lacking(next, old)
-                        .filter(table -> table.connector().equals(gone.connector())
+                        .filter(table -> broker(table).equals(broker(gone))
                                 && defined.stream()
                                         .anyMatch(each -> isOf(each, table)
                                                 && ProjectNames.placeOfDefaultTopic(each)
@@ -47,6 +47,10 @@ public final class RenamedTopics {
 
     private static boolean isOf(Definition definition, PlannedTable table) {
         return definition.place().name().text().equals(table.name());
+    }
+
+    private static String broker(PlannedTable table) {
+        return table.options().getOrDefault("properties.bootstrap.servers", "");
     }
 
     private static String topic(PlannedTable table) {
