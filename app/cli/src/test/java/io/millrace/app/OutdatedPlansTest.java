@@ -30,6 +30,7 @@ class OutdatedPlansTest {
             SET 'table.sql-dialect' = 'postgres';
             CREATE MATERIALIZED VIEW scaled AS SELECT id, cents * 777001 / 1 AS v, price FROM sales;
             CREATE MATERIALIZED VIEW above AS SELECT sum(v) AS v, sum(price) AS price FROM scaled WHERE price >= 0.5;
+            CREATE MATERIALIZED VIEW inexact AS SELECT sum(price::float8) AS price FROM sales;
             """;
 
     @TempDir
@@ -38,18 +39,19 @@ class OutdatedPlansTest {
     @Test
     void verifyFindsAWrongPlanAndAResetReplacesIt() throws Exception {
         Path file = Files.writeString(folder.resolve("shop.sql"), SQL);
-        new RunningFolder(folder, 4).close();
+        new RunningFolder(folder, 5).close();
         FileTrees.delete(folder.resolve(".millrace"));
         for (Path entry : cacheEntries()) {
             edit(entry, json -> replace(json.withObject("/script"), "planJson", "777001", "555001"));
         }
-        try (RunningFolder up = new RunningFolder(folder, 4)) {
+        try (RunningFolder up = new RunningFolder(folder, 5)) {
             up.command("sql", "INSERT INTO sales VALUES (1, 1, 1.25)");
             up.awaitRows("above", "555001 1.25");
             awaitVerified(
                     "scaled different duckdb",
                     "divided equal fresh-plan",
                     "refused equal fresh-plan",
+                    "inexact equal fresh-plan",
                     "above unverifiable duckdb");
         }
 
@@ -61,7 +63,7 @@ class OutdatedPlansTest {
         edit(
                 states.folderOf("refused").orElseThrow().resolve("plan.json"),
                 json -> replace(json.without("revision"), "sql", "COUNT", "RETIRED_COUNT"));
-        try (RunningFolder up = new RunningFolder(folder, 4)) {
+        try (RunningFolder up = new RunningFolder(folder, 5)) {
 
             awaitVerified("divided different fresh-plan");
 

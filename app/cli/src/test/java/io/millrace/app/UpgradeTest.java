@@ -308,7 +308,7 @@ class UpgradeTest {
                         .out())
                 .contains(
                         "kept_units equals its query",
-                        "DuckDB",
+                        "planned afresh",
                         "all_units cannot be verified: it is computed from expired_units");
 
         command("rollback", "kept_units");
