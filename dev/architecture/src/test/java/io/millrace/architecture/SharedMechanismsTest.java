@@ -176,7 +176,8 @@ class SharedMechanismsTest {
                         "FeedPasswords", // looks up any connector
                         "ForeignServer", // looks up any connector of a server
                         "MovedTables", // identifies a served table by its topic
-                        "TableStatement"); // prints a CREATE TABLE for a topic
+                        "TableStatement", // prints a CREATE TABLE for a topic
+                        "ViewEngine"); // declares the served tables that a replica's view reads
     }
 
     private static List<String> callers(String owner, String... methods) {
