@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
+import io.millrace.plan.json.PlanDocument;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
 import java.util.Objects;
@@ -11,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -100,6 +102,22 @@ class FingerprintsTest {
                 overEvents(
                         "SELECT * FROM (SELECT k, n, ts FROM e) MATCH_RECOGNIZE (PARTITION BY k ORDER BY ts MEASURES [[A::B]].n AS s"
                                 + " PATTERN (A B) DEFINE B AS B.n > A.n)"));
+    }
+
+    /** The two dialects print a generated column and a watermark differently, and a plan stores that text. */
+    @Test
+    void theSpellingOfADefinitionDoesNotCount() {
+        String script =
+                "CREATE TABLE t (n INT, m AS n + 1, ts TIMESTAMP(3), WATERMARK FOR ts AS ts - INTERVAL '1' SECOND) WITH ("
+                        + KAFKA + "); CREATE TABLE o AS SELECT MAX(m) AS s FROM t";
+        PlannedScript one = runtime.plan(Script.of("a.sql", script));
+        String json = one.compiled().json();
+        String respelled = json.replace("`n` + 1", "(`n` + 1)")
+                .replace("`ts` - INTERVAL '1' SECOND", "(`ts` - INTERVAL '1' SECOND)");
+
+        assertThat(respelled).contains("(`n` + 1)", "(`ts` - INTERVAL");
+        assertThat(runtime.computeTheSame(one, one.withPlan(new PlanDocument(respelled))))
+                .isTrue();
     }
 
     @ParameterizedTest

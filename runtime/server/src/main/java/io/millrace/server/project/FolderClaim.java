@@ -85,7 +85,7 @@ public final class FolderClaim implements AutoCloseable {
         Path marks = marks(folder);
         try {
             PrivateFolder.create(marks);
-            // Whoever only looks holds the lock for a moment.
+            // A command that checks for a server holds the lock for a moment.
             for (int i = 0; i < LOCK_ATTEMPTS; i++) {
                 FolderLock lock = FolderLock.tryAcquire(marks.resolve(LOCK_FILE));
                 if (lock != null) {
