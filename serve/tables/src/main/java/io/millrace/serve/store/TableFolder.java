@@ -382,11 +382,13 @@ public final class TableFolder {
     }
 
     private TableFile.Writer create(String suffix) throws IOException {
-        Path directory = directory();
-        PrivateFolder.create(directory);
         return folder == null
-                ? new TableFile.Writer(Files.createTempFile(directory, "millrace-", suffix), false, this::noteDamage)
-                : new TableFile.Writer(directory.resolve(UUID.randomUUID() + suffix), true, this::noteDamage);
+                ? new TableFile.Writer(
+                        Files.createTempFile(Files.createDirectories(directory()), "millrace-", suffix),
+                        false,
+                        this::noteDamage)
+                : new TableFile.Writer(
+                        PrivateFolder.create(folder).resolve(UUID.randomUUID() + suffix), true, this::noteDamage);
     }
 
     /** Deletes the files that neither the manifest, nor these newest rows, nor a running query needs. */
