@@ -1,13 +1,9 @@
 package io.millrace.upgrade;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.app.pipeline.EarlierScripts;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.data.MillraceException;
-import io.millrace.plan.SinkMarker;
 import io.millrace.plan.changelog.StructuredKeys;
-import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanDocument;
 import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.result.PlannedScript;
@@ -18,7 +14,6 @@ import java.util.Map;
 
 /** Provides what the stored scripts of earlier releases need to run. */
 public final class StoredScripts implements EarlierScripts {
-    private static final String NOT_NULL = " NOT NULL";
 
     @Override
     public PlanDocument withStartOffsets(PlanDocument plan, Path folder, boolean hasSnapshot) {
@@ -47,38 +42,5 @@ public final class StoredScripts implements EarlierScripts {
         } catch (MillraceException e) {
             return true; // its pipeline reports what is wrong with the state
         }
-    }
-
-    /**
-     * The first releases made the key of a maintained table NOT NULL, so the sink rejected the group
-     * of NULL. Such a column becomes nullable here, and not in the stored plan, whose text names the state.
-     */
-    @Override
-    public PlanDocument planToRun(PlannedScript script) {
-
-        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.compiled().json());
-        boolean isChanged = false;
-        for (ObjectNode node : plan.nodes()) {
-            JsonNode sink = CompiledPlanJson.sinkTable(node);
-            for (JsonNode column : sink.at("/resolvedTable/schema/columns")) {
-                String type = column.path("dataType").asText();
-                if (type.endsWith(NOT_NULL)
-                        && isNullable(script, sink, column.path("name").asText())) {
-                    ((ObjectNode) column).put("dataType", type.substring(0, type.length() - NOT_NULL.length()));
-                    CompiledPlanJson.mark(node, SinkMarker.KEEPS_NULL_CHECK);
-                    isChanged = true;
-                }
-            }
-        }
-        return isChanged ? new PlanDocument(plan.toJson()) : script.compiled();
-    }
-
-    private static boolean isNullable(PlannedScript script, JsonNode sink, String column) {
-        String identifier = sink.path("identifier").asText().replace("`", "");
-        return script.sinks().stream()
-                .filter(table -> table.isServed() && table.identifier().equals(identifier))
-                .flatMap(table -> table.columns().stream())
-                .anyMatch(planned ->
-                        planned.name().equals(column) && !planned.type().endsWith(NOT_NULL));
     }
 }

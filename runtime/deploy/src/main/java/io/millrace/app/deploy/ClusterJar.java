@@ -2,6 +2,7 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobMain;
 import io.millrace.app.job.JobSpec;
+import io.millrace.app.pipeline.EarlierKeys;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.base.Json;
 import io.millrace.connect.Connector;
@@ -70,6 +71,9 @@ final class ClusterJar {
                 .allMatch(script -> script.plan(runtime.userClasses()).isFinal())) {
             jar.with(EarlierPlans.class, EarlierPlans.load().getClass())
                     .with(EarlierOperators.class, EarlierOperators.load().getClass());
+        }
+        if (scripts.stream().anyMatch(EarlierKeys::areIn)) {
+            jar.with(EarlierKeys.class, EarlierKeys.load().getClass());
         }
         ClusterJar made = new ClusterJar(runtime.userClasses(), jar);
         ConnectorRegistry connectors = runtime.connectors();

@@ -9,8 +9,6 @@ import java.util.ServiceLoader;
 
 /** Adapts the scripts that earlier releases have stored, where no migration can: their text names their state. */
 public interface EarlierScripts {
-    /** The plan as it has to run, for a script from before planners had revisions. */
-    PlanDocument planToRun(PlannedScript script);
 
     /**
      * The plan with the positions that were left for its first start, if there are any.

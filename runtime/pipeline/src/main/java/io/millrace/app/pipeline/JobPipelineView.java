@@ -31,7 +31,7 @@ public final class JobPipelineView {
         this.graph = graph;
         this.alertTables = ScriptGraphs.alertTables(script);
         FunctionClasses functions = ScriptGraphs.functions(script, userClasses);
-        Plan plan = StoredPlan.toRun(script, functions.classLoader());
+        Plan plan = EarlierKeys.toRun(script, functions.classLoader());
         try (GraphCompiler compiler =
                 ScriptGraphs.prepare(script, Map.of(), plan, functions, ScriptGraphs.connectors(userClasses))) {
             this.view = new GraphView(graph, compiler.plan(), script, new EventTimes(plan, script.configuration()));

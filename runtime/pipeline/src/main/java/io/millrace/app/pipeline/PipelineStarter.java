@@ -92,7 +92,7 @@ public final class PipelineStarter {
     /** The operators whose work for one change grows with their input. */
     public List<OperatorCost> costs(PlannedScript script) {
         FunctionClasses functions = functions(script);
-        Plan plan = StoredPlan.toRun(script, functions.classLoader());
+        Plan plan = EarlierKeys.toRun(script, functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
             requireSupported(compiler, script);
             Graph graph = compiler.link();
@@ -108,7 +108,7 @@ public final class PipelineStarter {
     /** Closed, so it only tells what the engine makes of the plan. */
     GraphCompiler compiled(PlannedScript script) {
         FunctionClasses functions = functions(script);
-        Plan plan = StoredPlan.toRun(script, functions.classLoader());
+        Plan plan = EarlierKeys.toRun(script, functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
             return compiler;
         }
@@ -122,7 +122,7 @@ public final class PipelineStarter {
     /** @param replaced function classes whose code the other version does not share; if there are any, no call of a function matches */
     Optional<GraphVersion> version(PlannedScript script, List<SourceRenaming> renamings, List<String> replaced) {
         FunctionClasses functions = functions(script);
-        Plan plan = StoredPlan.toRun(script, functions.classLoader());
+        Plan plan = EarlierKeys.toRun(script, functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
             return compiler.coverage().stream().allMatch(NodeCoverage::isNative)
                     ? Optional.of(GraphVersion.of(
@@ -160,7 +160,7 @@ public final class PipelineStarter {
         SqlWarning.aboutResults(newest.warnings()).forEach(warning -> terminal.say(warning.render()));
 
         FunctionClasses functions = functions(script);
-        Plan plan = StoredPlan.toRun(
+        Plan plan = EarlierKeys.toRun(
                 states == null ? script : script.withPlan(states.withStartOffsets(name, script.compiled())),
                 functions.classLoader());
 

@@ -41,7 +41,7 @@ public final class ScriptGraphs {
     public static Graph link(
             PlannedScript script, Map<String, String> defaults, Connectors connectors, ClassLoader userClasses) {
         FunctionClasses functions = functions(script, userClasses);
-        Plan plan = StoredPlan.toRun(script, functions.classLoader());
+        Plan plan = EarlierKeys.toRun(script, functions.classLoader());
         try (GraphCompiler compiler = prepare(script, defaults, plan, functions, connectors)) {
             return compiler.link();
         }

@@ -6,11 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.engine.recovery.UnusableStateException;
-import io.millrace.plan.Plan;
 import io.millrace.planner.result.FunctionCode;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
-import io.millrace.planner.result.PlannerRevision;
 import io.millrace.planner.result.ZoneUse;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
@@ -144,11 +142,5 @@ public record StoredPlan(PlannedScript script, boolean isWhole) {
                                 && stored.columns().size() == table.columns().size()))
                 .findFirst()
                 .orElse(table);
-    }
-
-    static Plan toRun(PlannedScript script, ClassLoader classes) {
-        boolean mayLackNullKeys = script.revision().number() == PlannerRevision.UNKNOWN.number()
-                && script.sinks().stream().anyMatch(PlannedTable::isServed);
-        return (mayLackNullKeys ? EarlierScripts.load().planToRun(script) : script.compiled()).plan(classes);
     }
 }

@@ -299,7 +299,7 @@ public final class TableTraits {
 
     /** The names of the source tables of which a script needs every version of a row, and not only the current one. */
     public Set<String> versionedSources(PlannedScript script) {
-        return VersionedTables.of(StoredPlan.toRun(script, script.classLoader(userClasses)));
+        return VersionedTables.of(EarlierKeys.toRun(script, script.classLoader(userClasses)));
     }
 
     private TableDefinition connected(PlannedTable table, String bootstrapServers) {
