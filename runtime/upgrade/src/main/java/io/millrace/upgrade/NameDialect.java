@@ -9,11 +9,13 @@ import io.millrace.app.pipeline.StoredPlan;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.plan.postgres.TextType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,8 +95,18 @@ public final class NameDialect implements Migration, EarlierFiles {
     /** Those before them may be from before the project had {@code client-types: postgres}. */
     private static List<Path> newestPlans(Path states) throws IOException {
         PipelineStates all = new PipelineStates(states, "");
-        return all.pipelines().stream()
-                .flatMap(pipeline -> all.folderOf(pipeline).stream())
+        List<Path> folders = new ArrayList<>();
+        for (String pipeline : all.pipelines()) {
+            try {
+                all.folderOf(pipeline).ifPresent(folders::add);
+            } catch (UnusableStateException e) {
+                // The manifests are migrated later, so any of its versions may be the newest.
+                try (Stream<Path> versions = Files.list(states.resolve(pipeline))) {
+                    versions.forEach(folders::add);
+                }
+            }
+        }
+        return folders.stream()
                 .map(folder -> folder.resolve(StoredPlan.FILE))
                 .filter(Files::exists)
                 .toList();
