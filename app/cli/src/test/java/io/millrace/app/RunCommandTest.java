@@ -197,7 +197,7 @@ class RunCommandTest {
 
         CommandRun noFile = CommandRun.of("run");
         assertThat(noFile.exitCode()).isEqualTo(2);
-        assertThat(noFile.err()).contains("FILE.sql");
+        assertThat(noFile.err()).contains("No SQL file is given");
 
         CommandRun workers = CommandRun.of("run", file(PRINTED), "--workers", "0");
         assertThat(workers.exitCode()).isEqualTo(2);

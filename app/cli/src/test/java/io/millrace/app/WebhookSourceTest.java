@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class WebhookSourceTest {
     private static final String MORE = """
+            SET 'table.sql-dialect' = 'flink';
             CREATE TABLE pushes (id STRING METADATA, headers MAP<STRING, STRING> METADATA, repo STRING)
             WITH ('connector' = 'webhook', 'route' = 'github', 'signature' = 'github', 'secret' = 'octo', 'max-body-size' = '1 kb');
             CREATE TABLE clicks (seen TIMESTAMP(3)) WITH ('connector' = 'kafka', 'topic' = 'clicks', 'properties.bootstrap.servers' = '${BROKER}',
@@ -86,6 +87,7 @@ class WebhookSourceTest {
 
     @Test
     void anAcknowledgedEventCountsOnceThroughAKillAndANewSecret() throws Exception {
+        FlinkDialect.exempt(folder);
         saveExample("first");
         try (RunningFolder up = RunningFolder.inChildJvm(folder, 1)) {
             assertThat(payTwice(up, 10, "first")).isEqualTo(10);

@@ -1,6 +1,7 @@
 package io.millrace.app.projects;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.TopicScanner;
@@ -48,7 +49,7 @@ final class ExportCheck {
                     .map(JsonNode::toString)
                     .sorted()
                     .toList();
-            List<String> exported = fold(server, table.path("topic").asText());
+            List<String> exported = fold(server, table);
             if (!served.equals(exported)) {
                 return "table " + name + " has " + served + ", and its topic " + exported;
             }
@@ -56,27 +57,46 @@ final class ExportCheck {
         return null;
     }
 
-    private static List<String> fold(Server server, String topic) {
+    private static List<String> fold(Server server, JsonNode table) {
+        String topic = table.path("topic").asText();
+        List<String> nested = table.path("columns")
+                .valueStream()
+                .filter(column -> column.path("type").asText().contains("json"))
+                .map(column -> column.path("name").asText())
+                .toList();
         Map<Object, String> rows = new HashMap<>();
         try (TopicScanner scanner = new TopicScanner(server.consumer(), topic, Duration.ofMinutes(1))) {
             List<TopicPartition> partitions = scanner.partitions();
             scanner.scan(scanner.beginningOffsets(partitions), scanner.endOffsets(partitions), null, event -> {
                 Object key =
                         event.key() == null ? event.partition() + " " + event.offset() : ByteBuffer.wrap(event.key());
-                rows.compute(key, (same, before) -> event.value() == null ? null : visible(event.value()));
+                rows.compute(key, (same, before) -> event.value() == null ? null : visible(event.value(), nested));
                 return true;
             });
         }
         return rows.values().stream().sorted().toList();
     }
 
-    private static String visible(byte[] value) {
+    /** @param nested the columns whose JSON the topic has as text */
+    private static String visible(byte[] value, List<String> nested) {
         try {
             ObjectNode row = (ObjectNode) ExactJson.MAPPER.readTree(value);
             row.properties().removeIf(column -> ServedFormat.isHidden(column.getKey()));
+            for (String column : nested) {
+                row.set(column, parsed(row.get(column)));
+            }
             return row.toString();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static JsonNode parsed(JsonNode text) throws IOException {
+        if (text instanceof ArrayNode texts) {
+            for (int i = 0; i < texts.size(); i++) {
+                texts.set(i, parsed(texts.get(i)));
+            }
+        }
+        return text.isTextual() ? ExactJson.MAPPER.readTree(text.asText()) : text;
     }
 }
