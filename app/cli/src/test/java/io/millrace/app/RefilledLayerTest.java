@@ -3,11 +3,16 @@ package io.millrace.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.dataflow.Steps;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +24,11 @@ class RefilledLayerTest {
 
     @TempDir
     private Path folder;
+
+    @AfterEach
+    void stopWatching() {
+        Steps.watch(step -> {});
+    }
 
     @Test
     void theLayersAboveKeepTheirRowsUntilItIsComplete() throws Exception {
@@ -34,6 +44,12 @@ class RefilledLayerTest {
                     "the source has ended",
                     () -> up.text("/api/pipelines/bottom").contains("finished"));
 
+            AtomicBoolean isFirst = new AtomicBoolean(true);
+            Steps.watch(step -> {
+                if (step.equals("epoch recorded") && isFirst.getAndSet(false)) {
+                    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(2)); // the table is empty, and has no new point yet
+                }
+            });
             up.post("/api/pipelines/bottom/reset", Map.of());
             Set<Long> counts = new TreeSet<>();
             Set<Long> read = new TreeSet<>();

@@ -81,6 +81,11 @@ public final class Timeline {
         members.forEach(Member::wake);
     }
 
+    /** The tables of a stopped pipeline are about to be emptied, so they are at none of its points any more. */
+    public synchronized void forgetPoints(String pipeline) {
+        histories.computeIfPresent(pipeline, (same, before) -> new History(nowMillis()));
+    }
+
     /**
      * Makes pipelines wait for their own tables.
      *

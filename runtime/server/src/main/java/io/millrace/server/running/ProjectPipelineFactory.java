@@ -531,6 +531,7 @@ public final class ProjectPipelineFactory implements PipelineFactory {
         lifecycle.stateDropped(name);
         acceptForReadersOf(
                 running.sinks().stream().filter(PlannedTable::isServed).toList());
+        graph.timeline().forgetPoints(name);
         topics.delete(deleted.keySet());
     }
 
