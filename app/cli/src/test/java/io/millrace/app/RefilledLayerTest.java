@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.dataflow.Steps;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +15,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A table without a key is emptied and filled again in plain view, slowly enough for its readers to keep up with it. */
 @Tag("slow")
@@ -30,8 +32,9 @@ class RefilledLayerTest {
         Steps.watch(step -> {});
     }
 
-    @Test
-    void theLayersAboveKeepTheirRowsUntilItIsComplete() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLayersAboveKeepTheirRowsUntilItIsComplete(boolean isEdited) throws Exception {
         CommandRun.file(folder, "layers.sql", """
                 CREATE TABLE numbers (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5',
                   'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '%d');
@@ -50,7 +53,14 @@ class RefilledLayerTest {
                     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(2)); // the table is empty, and has no new point yet
                 }
             });
-            up.post("/api/pipelines/bottom/reset", Map.of());
+            if (isEdited) {
+                Path file = folder.resolve("layers.sql");
+                Files.writeString(
+                        file,
+                        Files.readString(file).replace("SELECT n FROM numbers", "SELECT n + 3 AS n FROM numbers"));
+            } else {
+                up.post("/api/pipelines/bottom/reset", Map.of());
+            }
             Set<Long> counts = new TreeSet<>();
             Set<Long> read = new TreeSet<>();
             RunningFolder.until("the bottom layer is filled again", () -> {

@@ -168,7 +168,8 @@ public final class AppendOnlyTables {
                 .toList();
     }
 
-    public void empty(PlannedTable table) {
+    public void empty(String pipeline, PlannedTable table) {
+        graph.timeline().forgetPoints(pipeline);
         try (Topics topics = history.topics(table)) {
             topics.delete(ProjectGraph.topic(table));
         }

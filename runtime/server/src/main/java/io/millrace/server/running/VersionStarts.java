@@ -115,7 +115,7 @@ public final class VersionStarts {
             acceptForReaders.accept(emptied);
         }
         for (PlannedTable table : emptied) {
-            appendOnly.empty(table);
+            appendOnly.empty(pipeline, table);
             notices.say(pipeline, "The table " + table.name() + " is rebuilt, and so are the tables that read it.");
         }
         appendOnly.create(script, maintained);
