@@ -613,6 +613,7 @@ public final class ProjectLoop implements AutoCloseable {
             all = new ArrayList<>(supervisors.values());
         }
         controller.close();
+        factory.policies().close();
         receivers.close();
         inputs.close();
         scannedTables.close();

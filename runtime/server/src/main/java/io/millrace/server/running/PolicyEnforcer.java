@@ -34,12 +34,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the {@link Protection} of a running project: stores it, gives it to the served tables, and has it follow edits. Thread-safe. */
-public final class PolicyEnforcer {
+public final class PolicyEnforcer implements AutoCloseable {
     private final Project project;
     private final Path file;
     private final ServedTables served;
     private final Notices notices;
     private final AtomicBoolean isConfirming = new AtomicBoolean();
+    private volatile @Nullable Thread confirming;
 
     private volatile AccessControl access = AccessControl.NONE;
 
@@ -218,7 +219,7 @@ public final class PolicyEnforcer {
         if (ready.isEmpty() || !isConfirming.compareAndSet(false, true)) {
             return;
         }
-        Threads.startDaemon("row-policies", () -> {
+        confirming = Threads.startDaemon("row-policies", () -> {
             try {
                 ready.stream()
                         .collect(Collectors.groupingBy(declared.privileges().relations()::pipelinesBehind))
@@ -233,6 +234,20 @@ public final class PolicyEnforcer {
                 isConfirming.set(false);
             }
         });
+    }
+
+    /** Ends a wait for rows. Called when nothing calls {@link #confirm} any more, and before the tables close. */
+    @Override
+    public void close() {
+        Thread thread = confirming;
+        if (thread != null) {
+            thread.interrupt();
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     private static Protection accepted(Protection now, List<String> tables, ProjectPolicies declared) {
