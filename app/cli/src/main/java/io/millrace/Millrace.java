@@ -8,6 +8,7 @@ import io.millrace.app.sql.ProjectScripts;
 import io.millrace.app.sql.ResultFormat;
 import io.millrace.app.sql.StatementRunner;
 import io.millrace.base.PublicApi;
+import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.result.PlannedScript;
@@ -61,7 +62,9 @@ public final class Millrace implements AutoCloseable {
         variables = new HashMap<>(Map.of(BROKER, address(), REGISTRY, "http://localhost:" + registryPort));
         variables.putAll(SqlDialect.DEFAULT.asVariables());
         variables.putAll(given);
-        runtime = PipelineRuntime.create(address(), terminal);
+        try (var _ = DefaultBroker.useInThread(address())) {
+            runtime = PipelineRuntime.create(address(), terminal);
+        }
         runner = new StatementRunner(
                 runtime,
                 this::openFor,
@@ -91,7 +94,7 @@ public final class Millrace implements AutoCloseable {
         if (folder != null) {
             all.putIfAbsent(DATA, folder.toString());
         }
-        try {
+        try (var _ = DefaultBroker.useInThread(address())) {
             runner.runTogether(Script.read(List.of(new SqlFile(file.toString(), Files.readString(file))), all));
         } catch (IOException e) {
             throw new MillraceException(ErrorCode.NOT_FOUND, "File " + file + " cannot be read: " + e, null, e);
@@ -100,7 +103,9 @@ public final class Millrace implements AutoCloseable {
 
     /** Runs statements, separated by semicolons, until their input ends. */
     public void execute(String sql) throws InterruptedException {
-        runner.runTogether(Script.read(List.of(new SqlFile("statement", sql)), variables));
+        try (var _ = DefaultBroker.useInThread(address())) {
+            runner.runTogether(Script.read(List.of(new SqlFile("statement", sql)), variables));
+        }
     }
 
     /**
@@ -110,7 +115,9 @@ public final class Millrace implements AutoCloseable {
      * @throws MillraceException where the query is wrong or fails, or reads what never ends
      */
     public List<Map<String, @Nullable Object>> query(String sql) throws InterruptedException {
-        return runner.rows(sql);
+        try (var _ = DefaultBroker.useInThread(address())) {
+            return runner.rows(sql);
+        }
     }
 
     /** The address of the broker, for Kafka's clients; starts it. */

@@ -72,4 +72,16 @@ class MillraceTest {
                     .hasMessageStartingWith("This query never ends");
         }
     }
+
+    @Test
+    void twoSessionsHaveTheirOwnTables() throws Exception {
+        try (Millrace first = Millrace.start();
+                Millrace second = Millrace.start()) {
+            first.execute("CREATE TABLE kept AS SELECT 1 AS n");
+            second.execute("CREATE TABLE kept AS SELECT 2 AS n");
+
+            assertThat(first.query("SELECT n FROM kept")).containsExactly(Map.of("n", 1));
+            assertThat(second.query("SELECT n FROM kept")).containsExactly(Map.of("n", 2));
+        }
+    }
 }

@@ -14,7 +14,31 @@ public final class DefaultBroker {
 
     private static volatile @Nullable String ofJob;
 
+    private static final ThreadLocal<@Nullable String> OF_THREAD = new ThreadLocal<>();
+
+    /** Ends what {@link #useInThread} has begun. */
+    public interface Scope extends AutoCloseable {
+        @Override
+        void close();
+    }
+
     private DefaultBroker() {}
+
+    /** Sets it for the process. A thread that has its own does not take the place of an earlier one. */
+    public static void use(String bootstrapServers) {
+        if (OF_THREAD.get() == null) {
+            System.setProperty(PROPERTY, bootstrapServers);
+        } else {
+            System.getProperties().putIfAbsent(PROPERTY, bootstrapServers);
+        }
+    }
+
+    /** Sets it for the connectors that this thread creates, where one process has several brokers. */
+    public static Scope useInThread(String bootstrapServers) {
+        String before = OF_THREAD.get();
+        OF_THREAD.set(bootstrapServers);
+        return () -> OF_THREAD.set(before);
+    }
 
     /** Sets it for a job, which shares its process with others but has these classes for itself. */
     public static void useInJob(String bootstrapServers) {
@@ -25,6 +49,7 @@ public final class DefaultBroker {
     public static Optional<String> bootstrapServers(Map<String, String> options) {
         String given = options.get(KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS.key());
         return Optional.ofNullable(given)
+                .or(() -> Optional.ofNullable(OF_THREAD.get()))
                 .or(() -> Optional.ofNullable(ofJob))
                 .or(() -> Optional.ofNullable(System.getProperty(PROPERTY)));
     }

@@ -1,7 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.connect.ConnectorRegistry;
-import io.millrace.connect.kafka.ServedOptions;
+import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.DeadLetters;
@@ -47,7 +47,7 @@ public final class PipelineRuntime implements AutoCloseable {
         this.functionJars = new FunctionJars(libraries.jars());
         this.plannerOptions = plannerOptions(libraries).withFiles(new FoundFiles(terminal, isOnline));
         this.bootstrapServers = bootstrapServers;
-        System.setProperty(ServedOptions.BOOTSTRAP_SERVERS_PROPERTY, bootstrapServers);
+        DefaultBroker.use(bootstrapServers);
         this.traits = new TableTraits(libraries.classLoader());
         this.starter = new PipelineStarter(
                 ConnectorSet.create(libraries.classLoader()), traits, libraries.classLoader(), terminal);
