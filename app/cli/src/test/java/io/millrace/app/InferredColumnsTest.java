@@ -104,9 +104,9 @@ class InferredColumnsTest {
         Files.writeString(folder.resolve(".millrace/columns/sales.sql"), KEPT);
         assertThat(check()).contains("a.sql:1:", "'sold'");
         Files.writeString(
-                folder.resolve("a.sql"), SOURCE.formatted("").replace("'format'", "'formt' = '', 'format'") + """
+                folder.resolve("a.sql"), SOURCE.formatted("").replace("'kafka'", "'kafka', 'formt' = ''") + """
                 CREATE TABLE n AS SELECT SUM(items) AS n FROM sales""");
-        assertThat(check()).contains("a.sql:2:90", "formt");
+        assertThat(check()).contains("a.sql:1:50", "formt");
     }
 
     private String check() {

@@ -1,6 +1,7 @@
 package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -163,18 +165,20 @@ class OutdatedPlansTest {
     /** A comparison fails while a pipeline catches up. */
     private void awaitVerified(String... expected) throws Exception {
         List<String> results = new ArrayList<>();
-        RunningFolder.until("no comparison fails", () -> {
-            results.clear();
-            for (JsonNode result : Json.mapper()
-                    .readTree(CommandRun.of("verify", "--json", "--folder=" + folder)
-                            .out())
-                    .path("results")) {
-                results.add(result.path("table").asText() + " "
-                        + result.path("outcome").asText() + " "
-                        + result.path("method").asText());
-            }
-            return !results.isEmpty() && results.stream().noneMatch(result -> result.contains("failed"));
-        });
+        AtomicReference<String> last = new AtomicReference<>();
+        assertThatCode(() -> RunningFolder.until("no comparison fails", () -> {
+                    results.clear();
+                    CommandRun verify = CommandRun.of("verify", "--json", "--folder=" + folder);
+                    last.set(verify.out() + verify.err());
+                    for (JsonNode result : Json.mapper().readTree(verify.out()).path("results")) {
+                        results.add(result.path("table").asText() + " "
+                                + result.path("outcome").asText() + " "
+                                + result.path("method").asText());
+                    }
+                    return !results.isEmpty() && results.stream().noneMatch(result -> result.contains("failed"));
+                }))
+                .as(last::get)
+                .doesNotThrowAnyException();
         assertThat(results).contains(expected);
     }
 

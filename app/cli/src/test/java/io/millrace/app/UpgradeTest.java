@@ -16,6 +16,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +150,11 @@ class UpgradeTest {
     void anAcceptedPlanOf58da9967RunsInAJobAndComesBack() throws Exception {
         unzip("project-58da9967.zip", folder);
         new ProjectFormat(folder.resolve(".millrace/broker/format")).write(ProjectFormat.CURRENT);
+        Files.writeString(
+                folder.resolve("millrace.yaml"),
+                "\ndialect: flink\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
         Path clients = folder.resolve("clients.sql");
         try (FlinkProcesses flink = FlinkProcesses.start(draft);
                 RunningFolder up = new RunningFolder(folder, PIPELINES_OF_58DA9967)) {
