@@ -3,7 +3,6 @@ package io.millrace.connect.kafka;
 import io.millrace.connect.Patience;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.kafka.LocalLog;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -39,9 +38,7 @@ final class BrokerRetries {
     /** Before a pipeline runs: not for long, since somebody may wait who has mistyped the address. */
     static BrokerRetries atStart(ClientProperties properties, String table) {
         Duration given = properties.apiTimeout();
-        // The embedded broker is there, however busy it is.
-        Duration usual = Patience.atStart(properties.isOnThisMachine()
-                && LocalLog.at(properties.bootstrapServers()).isEmpty());
+        Duration usual = Patience.atStart(properties.isOnThisMachine());
         return new BrokerRetries(
                 properties, table, given == null ? usual : given, ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG);
     }
