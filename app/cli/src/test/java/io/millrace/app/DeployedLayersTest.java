@@ -45,6 +45,7 @@ class DeployedLayersTest {
     private Path folder;
 
     private final List<String> regressions = new CopyOnWriteArrayList<>();
+    private final List<String> heldWarnings = new CopyOnWriteArrayList<>();
 
     /** By table, the largest count that it has shown as current. Events are only added, so a smaller one is a partial result. */
     private final Map<String, Long> largest = new HashMap<>();
@@ -69,9 +70,8 @@ class DeployedLayersTest {
             Future<?> traffic = clock.scheduleWithFixedDelay(() -> sendAndObserve(up), 0, 200, TimeUnit.MILLISECONDS);
 
             run("deploy", shops, "--begin-anew", "--to", flink.place());
-            JsonNode above = up.get("/api/tables/total");
-            assertThat(above.path("state").asText()).isEqualTo("catching-up");
-            assertThat(above.path("warnings").toString()).contains("rebuilds its results on a Flink cluster");
+            // The job may have caught up by the time the command ends.
+            assertThat(heldWarnings).anyMatch(warning -> warning.contains("rebuilds its results on a Flink cluster"));
             awaitResults(up);
 
             run("deploy", total, "--to", flink.place());
@@ -152,6 +152,9 @@ class DeployedLayersTest {
             send(up, 1);
             for (String table : List.of("shops", "total")) {
                 JsonNode answer = up.get("/api/tables/" + table);
+                if (table.equals("total") && answer.path("state").asText().equals("catching-up")) {
+                    heldWarnings.add(answer.path("warnings").toString());
+                }
                 long count = sum(answer, "n");
                 if (isCurrent(answer) && count < largest.merge(table, count, Math::max)) {
                     regressions.add(table + " counts " + count + " after " + largest.get(table));

@@ -87,6 +87,13 @@ class EditsOnClusterTest {
             deploy(up, "paid_far", "by_shop_far", "minutes_far", "small_far", "total_far");
 
             flink.replaceTaskManager();
+            try (PortScript db = up.port()) {
+                up.post("/api/topics/sales", Map.of("id", -1, "shop", 0, "cents", 0, "sold_at", "2026-01-01 00:00:00"));
+                db.run("SET millrace.read_your_writes = on");
+                RunningFolder.until(
+                        "the job has recovered",
+                        () -> !db.run("SELECT * FROM paid_far").startsWith("55000"));
+            }
             sendAndCompare(up);
             assertThat(stateOfJob()).isEmpty();
             try (Topics topics = new Topics(up.place().broker(), Duration.ofSeconds(30))) {
