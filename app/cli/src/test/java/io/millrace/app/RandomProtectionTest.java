@@ -66,7 +66,7 @@ class RandomProtectionTest {
     void findsAServerThatForgetsWhatItHasAccepted() throws Exception {
         try (Run run = new Run(home, 1, "")) {
             run.start();
-            run.loseTheDefaults();
+            run.loseAPolicy();
             SecuredProject.kill(run.leader);
             try (Stream<Path> files = Files.walk(run.project.folder)) {
                 Files.delete(files.filter(file -> file.endsWith("policies.json"))
@@ -264,6 +264,16 @@ class RandomProtectionTest {
             log.add("roles.sql is lost");
             hasSlip = true;
             project.write("roles.sql", random.nextBoolean() ? "" : "ALTER DEFAULT PRIVILEGES REVOK 'it;");
+        }
+
+        /** A policy is in force, and then its line is deleted. That gives nobody a right either. */
+        void loseAPolicy() throws Exception {
+            Model m = model;
+            change("policy", new Model(m.isClosed, m.team, m.ofDocs, m.stored, Policy.OWN, m.plain));
+            saveStored("id");
+            settle();
+            hasSlip = true;
+            project.write("stored.sql", model.stored.sql("MATERIALIZED VIEW", "id"));
         }
 
         private void saveStored(String column) throws IOException {
