@@ -110,7 +110,7 @@ final class PosixMatch {
             bounds[2 * group.number() + 1] = input.start() + to;
             divide(group.body(), from, to);
         } else if (node instanceof Choice choice) {
-            choice.branches().stream()
+            choice.parts().stream()
                     .filter(branch -> matches(branch, from, to))
                     .findFirst()
                     .ifPresent(branch -> divide(branch, from, to));
@@ -139,12 +139,7 @@ final class PosixMatch {
     }
 
     private static boolean has(PosixNode node, Greed greed) {
-        List<PosixNode> parts = node instanceof Sequence sequence
-                ? sequence.parts()
-                : node instanceof Choice choice
-                        ? choice.branches()
-                        : node instanceof Repeat repeat ? List.of(repeat.body()) : List.of();
-        return node.greed() == greed || parts.stream().anyMatch(part -> has(part, greed));
+        return node.greed() == greed || node.parts().stream().anyMatch(part -> has(part, greed));
     }
 
     /** Only the last repetition sets groups. If one is required, the others go first; else each takes what the repeated part prefers. */

@@ -31,6 +31,11 @@ sealed interface PosixNode {
         return false;
     }
 
+    /** The nodes that it consists of. */
+    default List<PosixNode> parts() {
+        return List.of();
+    }
+
     /** One character of a set. */
     final class Characters implements PosixNode {
         private static final int CACHED = 128;
@@ -93,6 +98,11 @@ sealed interface PosixNode {
     /** @param number counted from 1 */
     record Group(int number, PosixNode body) implements PosixNode {
         @Override
+        public List<PosixNode> parts() {
+            return List.of(body);
+        }
+
+        @Override
         public BitSet ends(Input input, BitSet starts) {
             return body.ends(input, starts);
         }
@@ -134,11 +144,11 @@ sealed interface PosixNode {
         }
     }
 
-    record Choice(List<PosixNode> branches) implements PosixNode {
+    record Choice(List<PosixNode> parts) implements PosixNode {
         @Override
         public BitSet ends(Input input, BitSet starts) {
             BitSet ends = new BitSet();
-            branches.forEach(branch -> ends.or(branch.ends(input, starts)));
+            parts.forEach(branch -> ends.or(branch.ends(input, starts)));
             return ends;
         }
 
@@ -149,13 +159,18 @@ sealed interface PosixNode {
 
         @Override
         public boolean captures() {
-            return branches.stream().anyMatch(PosixNode::captures);
+            return parts.stream().anyMatch(PosixNode::captures);
         }
     }
 
     /** @param most {@link #UNLIMITED} for no limit */
     record Repeat(PosixNode body, int least, int most, Greed greed) implements PosixNode {
         static final int UNLIMITED = Integer.MAX_VALUE;
+
+        @Override
+        public List<PosixNode> parts() {
+            return List.of(body);
+        }
 
         @Override
         public BitSet ends(Input input, BitSet starts) {

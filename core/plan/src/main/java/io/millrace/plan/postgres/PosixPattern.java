@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Translates PostgreSQL's regular expressions into Java's, and into a tree for {@link PosixMatch}. What has no exact counterpart is refused. */
 final class PosixPattern {
     private static final int MAX_CACHED = 256;
+    private static final int MAX_TRANSLATION = 1 << 20;
     private static final Map<Key, Compiled> CACHE = new ConcurrentHashMap<>();
     private static final String WORD = "[\\p{IsAlphabetic}\\p{IsDigit}_]";
     private static final String SPACE = "[\\p{javaWhitespace}&&[^\\x1c-\\x1f]]";
@@ -101,7 +102,8 @@ final class PosixPattern {
     private PosixNode sequence() {
         List<PosixNode> parts = new ArrayList<>();
         while (at < source.length() && "|)".indexOf(source.charAt(at)) < 0) {
-            parts.add(quantified(atom()));
+            int start = java.length();
+            parts.add(quantified(atom(), start));
         }
         return new PosixNode.Sequence(parts);
     }
@@ -155,7 +157,8 @@ final class PosixPattern {
                                 && Character.isDigit(source.charAt(at + 1))));
     }
 
-    private PosixNode quantified(PosixNode atom) {
+    /** @param start where the atom's translation begins */
+    private PosixNode quantified(PosixNode atom, int start) {
         if (!isAtQuantifier()) {
             return atom;
         }
@@ -165,18 +168,38 @@ final class PosixPattern {
         }
         char symbol = source.charAt(at);
         at = quantifier.end();
-        java.append(quantifier.group());
+
         boolean isFixed = symbol == '{' && quantifier.group("most") == null;
         int least = symbol == '{' ? Integer.parseInt(quantifier.group("least")) : symbol == '+' ? 1 : 0;
         String limit = symbol == '{' ? quantifier.group(isFixed ? "least" : "most") : symbol == '?' ? "1" : "";
         boolean isLazy = quantifier.group("lazy") != null;
+        int most = limit.isEmpty() ? PosixNode.Repeat.UNLIMITED : Integer.parseInt(limit);
+        if (least > 1 && least <= most && !hasReference && hasConstraint(atom)) {
+            unroll(start, least - 1);
+            java.append("{1," + (limit.isEmpty() ? "" : most - least + 1) + (isLazy ? "}?" : "}"));
+        } else {
+            java.append(quantifier.group());
+        }
         variableQuantifiers += isFixed ? 0 : 1;
         hasChoice |= isLazy || !(atom instanceof PosixNode.Characters || isFixed);
         return new PosixNode.Repeat(
                 atom,
                 least,
-                limit.isEmpty() ? PosixNode.Repeat.UNLIMITED : Integer.parseInt(limit),
+                most,
                 limit.equals("0") ? Greed.NONE : isFixed ? atom.greed() : isLazy ? Greed.SHORTEST : Greed.LONGEST);
+    }
+
+    private static boolean hasConstraint(PosixNode node) {
+        return node instanceof PosixNode.Constraint || node.parts().stream().anyMatch(PosixPattern::hasConstraint);
+    }
+
+    /** Java leaves a loop after an empty repetition, although a required one may have to take text where a constraint fails. So those are written out. */
+    private void unroll(int start, int copies) {
+        String copy = java.substring(start).replaceAll("\\((?!\\?)", "(?:");
+        if (java.length() + (long) copy.length() * copies > MAX_TRANSLATION) {
+            throw invalid("it is too complex");
+        }
+        java.insert(start, copy.repeat(copies));
     }
 
     private void bracket() {

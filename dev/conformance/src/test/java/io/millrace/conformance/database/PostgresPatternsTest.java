@@ -54,6 +54,12 @@ class PostgresPatternsTest {
         assertThat(String.join("\n", differences)).isEmpty();
     }
 
+    @Test
+    void aRequiredRepetitionCanFollowAnEmptyOne() {
+        assertThat(PatternKernels.regexpReplace("xy!", "((?=x)|xy){2}!", "<\\&|\\1>", ""))
+                .isEqualTo("<xy!|xy>");
+    }
+
     private static String choice(SplittableRandom random, int depth) {
         return sequence(random, depth) + (random.nextInt(3) == 0 ? "|" + choice(random, depth) : "");
     }
