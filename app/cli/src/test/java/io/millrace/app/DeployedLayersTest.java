@@ -81,16 +81,18 @@ class DeployedLayersTest {
             flink.replaceTaskManager();
             awaitResults(up);
 
-            // The middle layer is rebuilt on the cluster below a layer that runs there too.
+            // The middle layer is rebuilt on the cluster, together with the layer above it that runs there too.
             run("deploy", shops, "--to", "here");
             awaitResults(up);
-            run("deploy", shops, "--begin-anew", "--to", flink.place());
+            assertThat(CommandRun.of("deploy", shops, "--begin-anew", "--to", flink.place())
+                            .err())
+                    .contains("the job total cannot follow that");
+            awaitResults(up);
+            run("deploy", shops, total, "--begin-anew", "--to", flink.place());
             awaitResults(up);
 
-            for (String file : List.of(total, shops)) {
-                run("deploy", file, "--to", "here");
-                awaitResults(up);
-            }
+            run("deploy", shops, total, "--to", "here");
+            awaitResults(up);
             run("deploy", paid, "--to", "here", "--yes");
             awaitResults(up);
             assertThat(traffic).isNotDone();
@@ -129,6 +131,27 @@ class DeployedLayersTest {
                 RunningFolder.until("total is released", () -> isCurrent(up.get("/api/tables/total")));
                 assertThat(sum(up.get("/api/tables/total"), "n")).isEqualTo(sent);
             }
+        }
+    }
+
+    @Test
+    void aJobAboveATableThatWasResetRunsAfterItsOwnReset() throws Exception {
+        CommandRun.file(folder, "orders.sql", ORDERS);
+        view("shops", "SELECT shop, COUNT(*) AS n FROM orders GROUP BY shop");
+        String total = view("total", "SELECT SUM(n) AS n FROM shops");
+        try (FlinkProcesses flink = FlinkProcesses.start(state);
+                RunningFolder up = new RunningFolder(folder, 2)) {
+            send(up, 100);
+            up.awaitRows("total", "100");
+            run("deploy", total, "--to", flink.place());
+
+            up.command("reset", "shops");
+            RunningFolder.until(
+                    "the job fails", () -> up.command("logs", "total").contains("shops was rebuilt"));
+            send(up, 1);
+            up.command("reset", "total");
+
+            up.awaitRows("total", "101");
         }
     }
 

@@ -252,6 +252,7 @@ public final class JobDeployer {
         }
         Records records = some -> files.record(some, JobPlace.of(address, there), wishes);
         if (wishes.isAnew() || files.confirmsRebuild(scripts, running, isEdited)) {
+            files.requireNoOtherJobReads(scripts);
             moveOut(folder.fromScratch(records.of(scripts)), true, Map.of());
             return;
         }

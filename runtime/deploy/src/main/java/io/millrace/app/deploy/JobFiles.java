@@ -3,6 +3,7 @@ package io.millrace.app.deploy;
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.JobStart;
 import io.millrace.app.job.StatusLog;
+import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
@@ -240,6 +241,26 @@ final class JobFiles {
                 "without its state" + (hasRun ? ", which only a running 'millrace up' can adapt to this SQL" : ""),
                 harms);
         return true;
+    }
+
+    /** A job cannot continue when a table that it reads gets a new topic, as these do if they start from scratch. */
+    void requireNoOtherJobReads(Map<String, PlannedScript> scripts) {
+        for (PlannedTable table : servedTables(scripts.values())) {
+            String topic = ServedOptions.topic(table.name(), table.options());
+            for (Deployment other : folder.all()) {
+                if (!isOwn(other)
+                        && folder.spec(other).pipelines().stream()
+                                .anyMatch(each -> each.tables().read().containsValue(topic))) {
+                    throw new MillraceException(
+                            ErrorCode.IN_USE,
+                            "The table " + table.name() + " would be computed again, and the job " + other.name()
+                                    + " cannot follow that",
+                            "Name its files in this command too, or move it back first: millrace deploy "
+                                    + other.files().get(0) + ".sql --to here",
+                            null);
+                }
+            }
+        }
     }
 
     private void confirm(String job, String place, List<String> harms) {

@@ -227,6 +227,9 @@ public final class OperatorDeployer {
     private Deployment moveOut(Map<String, PlannedScript> scripts, Wishes wishes, Places places) throws Exception {
         createLog(wishes.bootstrapServers());
         boolean isAnew = wishes.isAnew() || files.confirmsRebuild(scripts, List.of(), false);
+        if (isAnew) {
+            files.requireNoOtherJobReads(scripts);
+        }
         for (Deployment old : files.jobs()) {
             if (old.awaitsFirstJob()) {
                 files.remove(old);
