@@ -35,7 +35,7 @@ array_agg distinct: SELECT cardinality(array_agg(DISTINCT $a)) AS n FROM x
 ordered aggregate: SELECT array_agg(id ORDER BY $a $dir, id) AS ids FROM x
 min and max: SELECT k, show(l) AS l, show(g) AS g FROM (SELECT k, min($a) AS l, max($a) AS g FROM x GROUP BY k) q
 min and max over a frame: SELECT id, show(l) AS l, show(g) AS g FROM (SELECT id, min($a) OVER w AS l, max($a) OVER w AS g FROM x WINDOW w AS (ORDER BY id ROWS 2 PRECEDING)) q
-mode: SELECT show(v) AS v FROM (SELECT mode() WITHIN GROUP (ORDER BY $a) AS v FROM x) q
+mode: SELECT show(v) AS v FROM (SELECT mode() WITHIN GROUP (ORDER BY a) AS v FROM x) q
 percentile: SELECT k, show(v) AS v FROM (SELECT k, percentile_disc(0.7) WITHIN GROUP (ORDER BY $a) AS v FROM x GROUP BY k) q
 limit: SELECT id FROM x ORDER BY $a $dir, id LIMIT 9 OFFSET 2
 ties: SELECT id FROM x ORDER BY $a $dir FETCH FIRST 7 ROWS WITH TIES

@@ -35,7 +35,10 @@ final class ExtraAccumulators {
         return groups -> ValuesAccumulators.ofAllArguments(types, resultType, bags);
     }
 
-    /** Values with equal sort keys are in their own order. */
+    /**
+     * Values with equal sort keys are in their own order. The key of a percentile or a mode is also its result, so the
+     * planner cannot replace an array there by a text with PostgreSQL's order, in which a NULL element is last.
+     */
     private static SortedBag.Layout layout(ExtraAggregate function, List<LogicalType> types) {
         int firstKey = types.size() - function.order().size();
         List<SortField> order = new ArrayList<>();
@@ -49,7 +52,7 @@ final class ExtraAccumulators {
         int value = collects ? 0 : firstKey;
         int parameter = collects ? 1 : 0;
         return new SortedBag.Layout(
-                ValueOrder.ofRows(types, order),
+                new ValueOrder(!collects).ofRows(types, order),
                 RowData.createFieldGetter(types.get(value), value),
                 parameter < firstKey ? RowData.createFieldGetter(types.get(parameter), parameter) : NO_PARAMETER,
                 isArray);

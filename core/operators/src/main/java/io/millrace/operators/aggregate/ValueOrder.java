@@ -17,11 +17,15 @@ import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
-/** Total orders of values in Flink's internal form. Arrays and rows are compared element by element, with NULL first. */
+/** Total orders of values in Flink's internal form. Arrays and rows are compared element by element. */
 final class ValueOrder {
-    private ValueOrder() {}
+    private final boolean nullElementIsLast;
 
-    static Comparator<@Nullable Object> of(LogicalType type, boolean isAscending, boolean nullIsLast) {
+    ValueOrder(boolean nullElementIsLast) {
+        this.nullElementIsLast = nullElementIsLast;
+    }
+
+    private Comparator<@Nullable Object> of(LogicalType type, boolean isAscending, boolean nullIsLast) {
         Comparator<Object> ascending = ascending(type);
         return (left, right) -> {
             if (left == null || right == null) {
@@ -32,7 +36,7 @@ final class ValueOrder {
     }
 
     @SuppressWarnings("unchecked")
-    private static Comparator<Object> ascending(LogicalType type) {
+    private Comparator<Object> ascending(LogicalType type) {
         if (type instanceof ArrayType array) {
             return ofArrays(array.getElementType());
         } else if (type instanceof RowType row) {
@@ -49,9 +53,9 @@ final class ValueOrder {
         return (left, right) -> ((Comparable<Object>) left).compareTo(right);
     }
 
-    private static Comparator<Object> ofArrays(LogicalType elementType) {
+    private Comparator<Object> ofArrays(LogicalType elementType) {
         ArrayData.ElementGetter getter = ArrayData.createElementGetter(elementType.copy(true));
-        Comparator<@Nullable Object> elements = of(elementType, true, false);
+        Comparator<@Nullable Object> elements = of(elementType, true, nullElementIsLast);
         return (leftValue, rightValue) -> {
             ArrayData left = (ArrayData) leftValue;
             ArrayData right = (ArrayData) rightValue;
@@ -65,16 +69,16 @@ final class ValueOrder {
         };
     }
 
-    private static Comparator<Object> ofRows(List<LogicalType> types) {
+    private Comparator<Object> ofRows(List<LogicalType> types) {
         return ofRows(
                 types,
                 IntStream.range(0, types.size())
-                        .mapToObj(index -> new SortField(index, true, false))
+                        .mapToObj(index -> new SortField(index, true, nullElementIsLast))
                         .toList());
     }
 
     /** Compares {@link RowData} by some of its fields. */
-    static Comparator<Object> ofRows(List<LogicalType> types, List<SortField> fields) {
+    Comparator<Object> ofRows(List<LogicalType> types, List<SortField> fields) {
         List<Comparator<Object>> orders = new ArrayList<>();
         for (SortField field : fields) {
             LogicalType type = types.get(field.index());

@@ -76,6 +76,24 @@ class ExtraAggregatesTest {
                 .verify();
     }
 
+    @Test
+    void aNullElementIsLastForAPercentileAndAMode() {
+        RowType input = TestRows.rowType("k STRING, a ARRAY<INT>, half DECIMAL(2, 1)");
+        RowType output = TestRows.rowType("k STRING, median ARRAY<INT>, most ARRAY<INT>");
+        GroupAggregate node = new GroupAggregate(
+                Nodes.header(output),
+                List.of(0),
+                List.of(call("$PERCENTILE_DISC:AL", "ARRAY<INT>", 2, 1), call("$MODE:AL", "ARRAY<INT>", 1)),
+                List.of(true, true),
+                true,
+                true);
+        BigDecimal half = new BigDecimal("0.5");
+        OperatorHarness.of(GroupAggregateOperator.factory(node, input, Calls.EXPRESSIONS), output, input)
+                .rows(row("a", new Integer[] {1, null}, half), row("a", new Integer[] {1, 2}, half))
+                .table(row("a", new Integer[] {1, 2}, new Integer[] {1, 2}))
+                .verify();
+    }
+
     /** State of the first format, taken after the pairs (1, 4) and (5, 2). */
     @Test
     void storedStateResumes() throws IOException {
