@@ -70,6 +70,9 @@ public abstract class SourceContract {
      */
     protected abstract boolean appendWithGap(String name, List<Event> lost, List<Event> later) throws Exception;
 
+    /** For a source of changing rows, whose views are withheld while a row fails. An event that fails needs no correction. */
+    protected void deleteFailingRow(String name, long amount) throws Exception {}
+
     /** Whether it copies the source again after a gap, and so has nothing to report. */
     protected boolean closesGaps() {
         return false;
@@ -97,7 +100,16 @@ public abstract class SourceContract {
         SqlRun run = new SqlRun(table(create("values"), "") + total("events"));
         append("values", List.of(amounts(1, Long.MAX_VALUE, 2), amounts(4)));
 
-        run.runUntil("total", TestRow.row(0, 7));
+        run.runUntil(
+                "total",
+                () -> {
+                    if (run.letters().isEmpty()) {
+                        return false;
+                    }
+                    deleteFailingRow("values", Long.MAX_VALUE);
+                    return true;
+                },
+                TestRow.row(0, 7));
 
         assertThat(run.letters()).singleElement().satisfies(letter -> {
             assertThat(letter.reason()).contains("amount");

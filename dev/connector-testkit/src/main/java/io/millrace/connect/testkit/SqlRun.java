@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
@@ -79,6 +80,11 @@ public final class SqlRun {
 
     /** Runs until a materialized view, which is kept in memory and has its key in the first column, has exactly these rows. */
     public void runUntil(String view, TestRow... expected) throws Exception {
+        runUntil(view, () -> true, expected);
+    }
+
+    /** @param step is called while the pipeline runs, until it returns true */
+    void runUntil(String view, Callable<Boolean> step, TestRow... expected) throws Exception {
         List<MemorySink> created = new ArrayList<>();
         MemoryConnectors views = new MemoryConnectors().sink(view, request -> {
             MemorySink sink = new MemorySink(request.consumedType());
@@ -86,14 +92,22 @@ public final class SqlRun {
             return sink;
         });
         try (NativePipeline pipeline = start(null, views)) {
-            Await.until(view + " has " + List.of(expected), () -> {
-                if (pipeline.state() == NativePipeline.State.FAILED) {
-                    pipeline.await(); // throws the reason
-                }
-                return Set.copyOf(Changelog.upsertTable(created.get(0).rows(), 0))
-                        .equals(Set.of(expected));
-            });
+            await(pipeline, "the step before " + view + " is read", step);
+            await(
+                    pipeline,
+                    view + " has " + List.of(expected),
+                    () -> Set.copyOf(Changelog.upsertTable(created.get(0).rows(), 0))
+                            .equals(Set.of(expected)));
         }
+    }
+
+    private static void await(NativePipeline pipeline, String what, Callable<Boolean> condition) throws Exception {
+        Await.until(what, () -> {
+            if (pipeline.state() == NativePipeline.State.FAILED) {
+                pipeline.await(); // throws the reason
+            }
+            return condition.call();
+        });
     }
 
     /** @param state where the pipeline keeps its state; null if it does not */

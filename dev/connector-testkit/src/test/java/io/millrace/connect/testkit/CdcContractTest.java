@@ -164,6 +164,11 @@ class CdcContractTest {
         }
 
         @Override
+        protected void deleteFailingRow(String name, long amount) throws Exception {
+            execute("DELETE FROM t WHERE amount = " + amount);
+        }
+
+        @Override
         protected boolean closesGaps() {
             return true;
         }
