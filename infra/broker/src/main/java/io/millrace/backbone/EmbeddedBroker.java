@@ -414,6 +414,7 @@ public final class EmbeddedBroker implements AutoCloseable {
             stopQuietly("broker's transactions", () -> TransactionDrain.run(brokerServer, requests));
         }
         if (brokerServer != null) {
+            stopQuietly("broker's listeners", () -> Acceptors.stop(brokerServer));
             stopQuietly("broker", () -> brokerServer.shutdown(Duration.ofMillis(CLOSE_TIMEOUT_MILLIS / 2)));
             stopQuietly("broker's log", () -> DeletedLogs.close(brokerServer));
         }
@@ -424,9 +425,9 @@ public final class EmbeddedBroker implements AutoCloseable {
 
     /** A part that fails to stop must not keep the others from it. */
     @SuppressWarnings("CatchingThrowable") // Kafka's Scala code throws checked exceptions undeclared
-    private static void stopQuietly(String part, Runnable stop) {
+    private static void stopQuietly(String part, AutoCloseable stop) {
         try {
-            stop.run();
+            stop.close();
         } catch (Throwable e) {
             LOG.warn("The embedded {} did not stop cleanly.", part, e);
         }
