@@ -565,7 +565,7 @@
         <artifactId>connect-runtime</artifactId>
         <version>${kafka.version}</version>
         <exclusions>
-          <!-- Its own server, with a Jetty that does not go with ours, and what describes its paths. -->
+          <!-- Its own server, and what describes its paths. -->
           <exclusion>
             <groupId>org.eclipse.jetty</groupId>
             <artifactId>*</artifactId>
@@ -610,7 +610,7 @@
         <artifactId>debezium-connector-mariadb</artifactId>
         <version>${debezium.version}</version>
         <exclusions>
-          <!-- Connect's own server, with a Jetty that does not go with ours. -->
+          <!-- Connect's own server. -->
           <exclusion>
             <groupId>org.apache.kafka</groupId>
             <artifactId>connect-runtime</artifactId>
@@ -725,7 +725,13 @@
       <dependency>
         <groupId>io.javalin</groupId>
         <artifactId>javalin</artifactId>
-        <version>6.7.0</version>
+        <version>7.3.0</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.eclipse.jetty.ee10.websocket</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -51,7 +51,7 @@ public record BrowserAccess(TokenVerifier tokens, Set<String> origins, boolean a
         } else {
             guard.check(context);
         }
-        if (isListed && context.method() == HandlerType.OPTIONS) {
+        if (isListed && context.method().equals(HandlerType.OPTIONS)) {
             context.header("Access-Control-Allow-Headers", "Authorization, Content-Type, Last-Event-ID, Cache-Control");
             context.header("Access-Control-Max-Age", "600");
             context.status(204).skipRemainingHandlers();

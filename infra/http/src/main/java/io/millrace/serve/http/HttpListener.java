@@ -2,6 +2,7 @@ package io.millrace.serve.http;
 
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
@@ -17,7 +18,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
+import java.time.Duration;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -28,6 +31,9 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The port of an HTTP server, and the set-up of Javalin that all of Millrace's servers share: origin checks, logins, security
@@ -35,6 +41,8 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  * HTTP from this machine and HTTPS from anywhere.
  */
 public final class HttpListener implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
+
     /** For the request line and the headers. A token that lists its groups can have tens of kilobytes. */
     static final int MAX_HEADER_BYTES = 64 << 10;
 
@@ -45,9 +53,17 @@ public final class HttpListener implements AutoCloseable {
     /** After a restart, all browsers connect at once. */
     private static final int BACKLOG = 4096;
 
+    /** A name or a key in a path may hold any character. Routes and rights go by the encoded path, so none is ambiguous. */
+    private static final UriCompliance ANY_NAMES = UriCompliance.LEGACY.with(
+            "ANY_NAMES",
+            UriCompliance.Violation.AMBIGUOUS_PATH_PARAMETER,
+            UriCompliance.Violation.SUSPICIOUS_PATH_CHARACTERS,
+            UriCompliance.Violation.ILLEGAL_PATH_CHARACTERS);
+
     private final HttpAddress address;
     private final ServerSocketChannel channel;
     private final int port;
+    private volatile @Nullable Server server;
 
     private HttpListener(HttpAddress address, ServerSocketChannel channel) {
         this.address = address;
@@ -116,20 +132,29 @@ public final class HttpListener implements AutoCloseable {
     }
 
     /**
-     * A server on this port, which answers from {@link Javalin#start()} on. It has no routes yet, and leaves it to its owner
-     * how an {@link ApiException} looks to a client.
+     * Starts a server on this port, which answers until {@link #close}.
      *
      * @param name for its threads
      * @param threads at most, one for each request that is answered at a time
      * @param rights which role a request takes
+     * @param routes adds them, and decides how an {@link ApiException} looks to a client
      */
-    public Javalin createServer(String name, int threads, Rights.OfPaths rights) {
-        Javalin javalin = Javalin.create(config -> configure(config, name, threads));
+    public void serve(String name, int threads, Rights.OfPaths rights, Consumer<RoutesConfig> routes) {
+        Javalin javalin = Javalin.create(config -> {
+            configure(config, name, threads);
+            guard(config.routes, rights);
+            routes.accept(config.routes);
+        });
+        server = javalin.jettyServer().server();
+        javalin.start();
+    }
+
+    private void guard(RoutesConfig routes, Rights.OfPaths rights) {
         OriginGuard origins = new OriginGuard(address.host(), address.allowedHosts());
         Access access = address.access();
         TrustedConnections trusted = new TrustedConnections(address);
         LoginGuard logins = access == null ? null : new LoginGuard(trusted, access, rights);
-        javalin.before(context -> {
+        routes.before(context -> {
             context.header("Content-Security-Policy", CONTENT_POLICY);
             context.header("X-Content-Type-Options", "nosniff");
             context.header("Referrer-Policy", "no-referrer");
@@ -146,19 +171,18 @@ public final class HttpListener implements AutoCloseable {
             }
         });
         if (logins != null) {
-            logins.addTo(javalin);
+            logins.addTo(routes);
         } else {
-            trusted.keepDetailsFromOthers(javalin);
+            trusted.keepDetailsFromOthers(routes);
         }
-        javalin.after(context -> audit(context, rights));
-        return javalin;
+        routes.after(context -> audit(context, rights));
     }
 
     /** Adds a route. One for GET also handles HEAD, which Javalin would otherwise answer with 200 whatever GET returns. */
-    public static void addRoute(Javalin javalin, HandlerType method, String path, Handler handler) {
-        javalin.addHttpHandler(method, path, handler);
-        if (method == HandlerType.GET) {
-            javalin.addHttpHandler(HandlerType.HEAD, path, handler);
+    public static void addRoute(RoutesConfig routes, HandlerType method, String path, Handler handler) {
+        routes.addHttpHandler(method, path, handler);
+        if (method.equals(HandlerType.GET)) {
+            routes.addHttpHandler(HandlerType.HEAD, path, handler);
         }
     }
 
@@ -175,30 +199,30 @@ public final class HttpListener implements AutoCloseable {
     }
 
     private void configure(JavalinConfig config, String name, int threads) {
-        config.showJavalinBanner = false;
-        config.startupWatcherEnabled = false;
+        config.startup.showJavalinBanner = false;
+        config.startup.showOldJavalinVersionWarning = false;
+        config.startup.startupWatcherEnabled = false;
         config.http.prefer405over404 = true;
         QueuedThreadPool pool = new QueuedThreadPool(threads, Math.min(threads, 4), 30_000);
         pool.setName(name);
         pool.setDaemon(true);
         config.jetty.threadPool = pool;
-        config.jetty.modifyServer(server -> {
-            server.setStopTimeout(1000);
-            server.setErrorHandler(new MalformedRequests());
-        });
+        config.jetty.modifyServer(jetty -> jetty.setErrorHandler(new MalformedRequests()));
+        config.jetty.modifyServletContextHandler(
+                context -> context.getServletHandler().setDecodeAmbiguousURIs(true));
         config.jetty.addConnector(this::connector);
     }
 
     private ServerConnector connector(Server server, HttpConfiguration http) {
-        // Names may hold slashes and dots, which arrive encoded.
-        http.setUriCompliance(UriCompliance.RFC3986);
+        http.setUriCompliance(ANY_NAMES);
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(MAX_HEADER_BYTES);
         HttpConnectionFactory plain = new HttpConnectionFactory(http);
         Access access = address.access();
+        // No acceptor thread: a stop interrupts it, which leaks a connection that it is just accepting.
         ServerConnector connector = access == null
-                ? new ServerConnector(server, 1, 1, plain)
-                : new ServerConnector(server, 1, 1, new DetectorConnectionFactory(tls(http, access)), plain);
+                ? new ServerConnector(server, 0, 1, plain)
+                : new ServerConnector(server, 0, 1, new DetectorConnectionFactory(tls(http, access)), plain);
         // A stop waits for requests, but not for clients that merely keep a connection.
         connector.setShutdownIdleTimeout(50);
         try {
@@ -217,13 +241,27 @@ public final class HttpListener implements AutoCloseable {
         return new SslConnectionFactory(factory, "http/1.1");
     }
 
-    /** Lets go of the port if no server has taken it over; a server closes it when it stops. */
+    /** Gives the requests that are being answered a second. */
     @Override
     public void close() {
+        close(Duration.ofSeconds(1));
+    }
+
+    /** Stops the server, if there is one, and lets go of the port. Requests that outlast the wait are cut off. */
+    public void close(Duration wait) {
         try {
             channel.close();
         } catch (IOException e) {
             // It is gone either way.
+        }
+        Server running = server;
+        if (running != null) {
+            running.setStopTimeout(wait.toMillis());
+            try {
+                running.stop();
+            } catch (Exception e) {
+                LOG.debug("The server on port {} has stopped with requests in progress.", port, e);
+            }
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.millrace.serve.http;
 
-import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.millrace.access.Access;
@@ -40,9 +40,9 @@ final class LoginGuard {
     }
 
     /** The form to log in by. */
-    void addTo(Javalin javalin) {
-        page.addTo(javalin);
-        javalin.after(this::keepDetailsFromStrangers);
+    void addTo(RoutesConfig routes) {
+        page.addTo(routes);
+        routes.after(this::keepDetailsFromStrangers);
     }
 
     /** @throws ApiException if the request is to go no further */

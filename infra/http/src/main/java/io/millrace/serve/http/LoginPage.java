@@ -1,6 +1,6 @@
 package io.millrace.serve.http;
 
-import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Cookie;
 import io.javalin.http.HandlerType;
@@ -32,10 +32,10 @@ final class LoginPage {
         this.sessions = access.sessions();
     }
 
-    void addTo(Javalin javalin) {
-        javalin.get("/login", context -> answer(context, ""));
-        javalin.post("/login", this::logIn);
-        javalin.post("/logout", this::logOut);
+    void addTo(RoutesConfig routes) {
+        routes.get("/login", context -> answer(context, ""));
+        routes.post("/login", this::logIn);
+        routes.post("/logout", this::logOut);
     }
 
     /** Who has logged in with this browser. */
@@ -45,7 +45,7 @@ final class LoginPage {
 
     static boolean isAskedByBrowser(Context context) {
         String accepted = context.header("Accept");
-        return context.method() == HandlerType.GET && accepted != null && accepted.contains("text/html");
+        return context.method().equals(HandlerType.GET) && accepted != null && accepted.contains("text/html");
     }
 
     private void logIn(Context context) {
@@ -69,7 +69,9 @@ final class LoginPage {
     }
 
     private static void set(Context context, String value, int maxAge) {
-        Cookie cookie = new Cookie(COOKIE, value, "/", maxAge, true, 0, true);
+        Cookie cookie = new Cookie(COOKIE, value, "/", maxAge);
+        cookie.setSecure(true);
+        cookie.setHttpOnly(true);
         cookie.setSameSite(SameSite.LAX);
         context.cookie(cookie);
     }

@@ -4,31 +4,41 @@ import io.millrace.base.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
-import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
-import org.jspecify.annotations.Nullable;
+import org.eclipse.jetty.util.Callback;
 
 /** Answers in the API's form of errors where Jetty refuses a request before any route sees it. */
-final class MalformedRequests extends ErrorHandler {
+final class MalformedRequests implements Request.Handler {
     @Override
-    public ByteBuffer badMessageError(int status, @Nullable String reason, HttpFields.Mutable fields) {
-        ApiException error = status == HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431
-                        || status == HttpStatus.URI_TOO_LONG_414
-                ? new ApiException(
+    public boolean handle(Request request, Response response, Callback callback) {
+        int status = response.getStatus();
+        ApiException error = switch (status) {
+            case HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431, HttpStatus.URI_TOO_LONG_414 ->
+                new ApiException(
                         status,
                         "headers_too_large",
                         "The address and the headers have more than " + (HttpListener.MAX_HEADER_BYTES >> 10) + " KB.",
-                        "Put fewer claims into the token, or send fewer cookies or filters.")
-                : new ApiException(
+                        "Put fewer claims into the token, or send fewer cookies or filters.");
+            case HttpStatus.INTERNAL_SERVER_ERROR_500, HttpStatus.SERVICE_UNAVAILABLE_503 ->
+                new ApiException(
+                        status, "internal", "The server failed on this request.", "The server's log says why.");
+            default ->
+                new ApiException(
                         status,
                         "malformed_request",
                         "This is not a valid HTTP request: "
-                                + Objects.requireNonNullElse(reason, HttpStatus.getMessage(status)) + ".",
+                                + Objects.requireNonNullElse(
+                                        request.getAttribute(ErrorHandler.ERROR_MESSAGE), HttpStatus.getMessage(status))
+                                + ".",
                         "Check the address and the headers.");
-        fields.put(HttpHeader.CONTENT_TYPE, "application/json");
-        return ByteBuffer.wrap(
-                Json.mapper().valueToTree(error.body()).toString().getBytes(StandardCharsets.UTF_8));
+        };
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
+        byte[] body = Json.mapper().valueToTree(error.body()).toString().getBytes(StandardCharsets.UTF_8);
+        response.write(true, ByteBuffer.wrap(body), callback);
+        return true;
     }
 }

@@ -1,14 +1,14 @@
 package io.millrace.serve.http;
 
-import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.millrace.access.Rights;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.eclipse.jetty.io.EndPoint;
-import org.eclipse.jetty.server.Request;
 
 /** The connections that need no login, and the guard of a server without logins, which answers only those. Thread-safe. */
 final class TrustedConnections {
@@ -20,8 +20,9 @@ final class TrustedConnections {
     }
 
     boolean includes(Context context) {
-        EndPoint connection =
-                Request.getBaseRequest(context.req()).getHttpChannel().getEndPoint();
+        EndPoint connection = ServletContextRequest.getServletContextRequest(context.req())
+                .getServletChannel()
+                .getEndPoint();
         Boolean isTrusted = known.get(connection);
         if (isTrusted == null) {
             isTrusted = connection.getRemoteSocketAddress() instanceof InetSocketAddress client
@@ -40,8 +41,8 @@ final class TrustedConnections {
     }
 
     /** A supervisor needs to know that something is wrong, not what. */
-    void keepDetailsFromOthers(Javalin javalin) {
-        javalin.after(context -> {
+    void keepDetailsFromOthers(RoutesConfig routes) {
+        routes.after(context -> {
             if (Rights.isHealth(context.path()) && !includes(context)) {
                 context.result("");
             }

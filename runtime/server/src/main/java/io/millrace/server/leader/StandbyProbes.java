@@ -1,6 +1,6 @@
 package io.millrace.server.leader;
 
-import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
@@ -15,6 +15,7 @@ import io.millrace.serve.http.ApiException;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.http.HttpListener;
 import io.millrace.serve.http.JsonResponses;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,16 +25,19 @@ public final class StandbyProbes implements AutoCloseable {
     private static final String NOT_LEADER = "This process is a standby.";
 
     private final HttpListener listener;
-    private final Javalin server;
 
     record Health(String status, @Nullable String problem) {}
 
     public StandbyProbes(HttpAddress address, Election election) {
         listener = HttpListener.bind(address, "The standby");
-        server = listener.createServer("millrace-standby-http", THREADS, Rights::ofPage);
-        get("/health/live", context -> answer(context, "needs restart", Liveness.problem()));
-        get("/ready", context -> answer(context, "standby", NOT_LEADER));
+        listener.serve("millrace-standby-http", THREADS, Rights::ofPage, routes -> addRoutes(routes, election));
+    }
+
+    private static void addRoutes(RoutesConfig routes, Election election) {
+        get(routes, "/health/live", context -> answer(context, "needs restart", Liveness.problem()));
+        get(routes, "/ready", context -> answer(context, "standby", NOT_LEADER));
         get(
+                routes,
                 "/health",
                 context -> answer(
                         context,
@@ -42,22 +46,22 @@ public final class StandbyProbes implements AutoCloseable {
                                 ? null
                                 : "This standby is starting, is taking over, or cannot reach the broker."));
         get(
+                routes,
                 "/metrics",
                 context -> context.contentType("text/plain; version=0.0.4; charset=utf-8")
                         .result(metrics(election)));
         for (HandlerType method :
                 List.of(HandlerType.GET, HandlerType.POST, HandlerType.PUT, HandlerType.PATCH, HandlerType.DELETE)) {
-            HttpListener.addRoute(server, method, "*", context -> {
+            HttpListener.addRoute(routes, method, "*", context -> {
                 throw new ApiException(
                         503, "standby", NOT_LEADER, "Send requests to the process whose /ready returns 200.");
             });
         }
-        server.exception(ApiException.class, (failure, context) -> failure.answer(context));
-        server.start();
+        routes.exception(ApiException.class, (failure, context) -> failure.answer(context));
     }
 
-    private void get(String path, Handler handler) {
-        HttpListener.addRoute(server, HandlerType.GET, path, handler);
+    private static void get(RoutesConfig routes, String path, Handler handler) {
+        HttpListener.addRoute(routes, HandlerType.GET, path, handler);
     }
 
     private static void answer(Context context, String statusOfProblem, @Nullable String problem) {
@@ -86,8 +90,6 @@ public final class StandbyProbes implements AutoCloseable {
 
     @Override
     public void close() {
-        server.jettyServer().server().setStopTimeout(0); // a slow client must not delay or fail a takeover
-        server.stop();
-        listener.close();
+        listener.close(Duration.ZERO); // a slow client must not delay a takeover
     }
 }

@@ -71,7 +71,7 @@ final class ChangeStreams implements AutoCloseable {
         add(stream, response, subject);
         boolean hasStarted = false;
         try {
-            if (context.method() == HandlerType.HEAD) {
+            if (context.method().equals(HandlerType.HEAD)) {
                 var unused = EventStream.open(context);
             } else {
                 stream.begin();

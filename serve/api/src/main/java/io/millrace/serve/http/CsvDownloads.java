@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,7 +88,7 @@ final class CsvDownloads {
         /** Returns whether rows are wanted, which they are not for HEAD. */
         boolean start(List<String> columns, List<String> warnings) {
             warnings.forEach(warning -> TableRoutes.warn(context, warning));
-            if (context.method() == HandlerType.HEAD) {
+            if (context.method().equals(HandlerType.HEAD)) {
                 commit();
                 return false;
             }
@@ -143,7 +143,9 @@ final class CsvDownloads {
                     failure.addSuppressed(e);
                 }
             }
-            Request.getBaseRequest(context.req()).getHttpChannel().abort(failure);
+            ServletContextRequest.getServletContextRequest(context.req())
+                    .getServletChannel()
+                    .abort(failure);
         }
     }
 }

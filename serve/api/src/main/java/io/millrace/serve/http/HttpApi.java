@@ -37,7 +37,7 @@ public final class HttpApi implements AutoCloseable {
 
     private final StreamSlots slots;
     private final ChangeStreams streams;
-    private final HttpServer server;
+    private final HttpListener server;
     private final WebhookRefusals webhookRefusals = new WebhookRefusals();
     private final List<Route> routes;
 
@@ -85,7 +85,7 @@ public final class HttpApi implements AutoCloseable {
 
     /** Where it is reached. */
     public HttpListener listener() {
-        return server.listener();
+        return server;
     }
 
     /** Every route as {@code GET /path}. */

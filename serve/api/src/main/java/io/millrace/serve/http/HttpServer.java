@@ -1,6 +1,6 @@
 package io.millrace.serve.http;
 
-import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.millrace.access.Rights;
@@ -12,43 +12,46 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Javalin with our routes, our errors and our headers. */
-final class HttpServer implements AutoCloseable {
-
+/** Serves our routes, with our errors. */
+final class HttpServer {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
-    private final HttpListener listener;
-    private final Javalin javalin;
 
-    private HttpServer(HttpListener listener, Javalin javalin) {
-        this.listener = listener;
-        this.javalin = javalin;
-    }
+    private HttpServer() {}
 
     /**
      * @param waiting how many requests may hold a thread for long
      * @param onError gets the path and the error of each request that has one
      */
-    static HttpServer start(
+    static HttpListener start(
             HttpAddress address, int waiting, List<Route> routes, BiConsumer<String, ApiException> onError) {
         HttpListener listener = HttpListener.bind(address, "The page");
-        Javalin javalin = listener.createServer("millrace-serve-http", waiting + 32, Rights::ofPage);
+        try {
+            listener.serve("millrace-serve-http", waiting + 32, Rights::ofPage, config -> add(config, routes, onError));
+            return listener;
+        } catch (RuntimeException e) {
+            listener.close();
+            throw e;
+        }
+    }
+
+    private static void add(RoutesConfig config, List<Route> routes, BiConsumer<String, ApiException> onError) {
         BiConsumer<Context, ApiException> answer = (context, error) -> {
             onError.accept(context.path(), error);
             answer(context, error);
         };
         for (Route route : routes) {
-            HttpListener.addRoute(javalin, route.method(), route.path(), route.handler());
+            HttpListener.addRoute(config, route.method(), route.path(), route.handler());
         }
-        javalin.exception(ApiException.class, (e, context) -> answer.accept(context, e));
-        javalin.exception(
+        config.exception(ApiException.class, (e, context) -> answer.accept(context, e));
+        config.exception(
                 UnreadableRowsException.class,
                 (e, context) -> answer.accept(
                         context, new ApiException(503, "read_unavailable", e.getMessage(), String.valueOf(e.hint()))));
-        javalin.exception(
+        config.exception(
                 QueryException.class,
                 (e, context) -> answer.accept(
                         context, new ApiException(400, "malformed_query", String.valueOf(e.getMessage()), e.hint())));
-        javalin.exception(
+        config.exception(
                 LogUnavailableException.class,
                 (e, context) -> answer.accept(
                         context,
@@ -57,32 +60,14 @@ final class HttpServer implements AutoCloseable {
                                 "log_unavailable",
                                 String.valueOf(e.getMessage()),
                                 "Check that the broker runs, then try again.")));
-        javalin.exception(HttpResponseException.class, (e, context) -> answer.accept(context, refused(context, e)));
-        javalin.exception(Exception.class, (e, context) -> {
+        config.exception(HttpResponseException.class, (e, context) -> answer.accept(context, refused(context, e)));
+        config.exception(Exception.class, (e, context) -> {
             LOG.error("Request failed: {} {}", context.method(), context.path(), e);
             answer.accept(
                     context,
                     new ApiException(
                             500, "internal", "The server failed on this request.", "The server's log says why."));
         });
-        try {
-            javalin.start();
-            return new HttpServer(listener, javalin);
-        } catch (RuntimeException e) {
-            javalin.stop();
-            listener.close();
-            throw e;
-        }
-    }
-
-    HttpListener listener() {
-        return listener;
-    }
-
-    @Override
-    public void close() {
-        javalin.stop();
-        listener.close();
     }
 
     private static void answer(Context context, ApiException error) {

@@ -39,7 +39,7 @@ final class StreamSlots {
             }
             try {
                 EventStream events = new EventStream(EventStream.open(context));
-                if (context.method() != HandlerType.HEAD) {
+                if (!context.method().equals(HandlerType.HEAD)) {
                     body.write(events);
                 }
             } catch (IOException e) {

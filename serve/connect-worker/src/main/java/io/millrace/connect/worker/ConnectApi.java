@@ -1,6 +1,6 @@
 package io.millrace.connect.worker;
 
-import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.millrace.access.Rights;
@@ -27,7 +27,7 @@ public final class ConnectApi implements AutoCloseable {
     private final HttpListener listener;
     private final PluginFolder plugins;
     private final ConnectWorker worker;
-    private final Javalin javalin;
+
     private boolean isClosed;
 
     private ConnectApi(WorkerOptions options, HttpListener listener) throws IOException {
@@ -39,7 +39,6 @@ public final class ConnectApi implements AutoCloseable {
             plugins.close();
             throw e;
         }
-        this.javalin = listener.createServer("millrace-connect-http", THREADS, Rights::ofConnect);
     }
 
     /** Starts a worker, which finds its connectors within seconds, on the port or any free one if it is taken. */
@@ -47,8 +46,7 @@ public final class ConnectApi implements AutoCloseable {
         HttpListener listener = HttpListener.bind(options.address(), "Kafka Connect");
         try {
             ConnectApi api = new ConnectApi(options, listener);
-            api.addRoutes();
-            api.javalin.start();
+            listener.serve("millrace-connect-http", THREADS, Rights::ofConnect, api::addRoutes);
             return api;
         } catch (IOException e) {
             listener.close();
@@ -63,10 +61,10 @@ public final class ConnectApi implements AutoCloseable {
         }
     }
 
-    private void addRoutes() {
+    private void addRoutes(RoutesConfig routes) {
         Herder herder = worker.herder();
-        javalin.get("/", http -> answer(http, 200, new ServerInfo(herder.kafkaClusterId())));
-        javalin.get("/health", http -> {
+        routes.get("/", http -> answer(http, 200, new ServerInfo(herder.kafkaClusterId())));
+        routes.get("/health", http -> {
             ConnectCall.<Void>ask(herder::healthCheck);
             answer(
                     http,
@@ -77,20 +75,20 @@ public final class ConnectApi implements AutoCloseable {
                             "message",
                             "Worker has completed startup and is ready to handle requests."));
         });
-        new ConnectorRoutes(herder).addTo(javalin);
-        new PluginRoutes(herder).addTo(javalin);
-        new LoggerRoutes().addTo(javalin);
-        javalin.exception(
+        new ConnectorRoutes(herder).addTo(routes);
+        new PluginRoutes(herder).addTo(routes);
+        new LoggerRoutes().addTo(routes);
+        routes.exception(
                 ConnectRestException.class, (e, http) -> refuse(http, e.statusCode(), e.errorCode(), e.getMessage()));
-        javalin.exception(NotFoundException.class, (e, http) -> refuse(http, 404, 404, e.getMessage()));
-        javalin.exception(AlreadyExistsException.class, (e, http) -> refuse(http, 409, 409, e.getMessage()));
-        javalin.exception(
+        routes.exception(NotFoundException.class, (e, http) -> refuse(http, 404, 404, e.getMessage()));
+        routes.exception(AlreadyExistsException.class, (e, http) -> refuse(http, 409, 409, e.getMessage()));
+        routes.exception(
                 ApiException.class, (e, http) -> refuse(http, e.status(), e.status(), e.getMessage() + " " + e.hint()));
-        javalin.exception(
+        routes.exception(
                 HttpResponseException.class,
                 (e, http) ->
                         refuse(http, e.getStatus(), e.getStatus(), "HTTP " + e.getStatus() + " " + e.getMessage()));
-        javalin.exception(Exception.class, (e, http) -> {
+        routes.exception(Exception.class, (e, http) -> {
             LOG.error("Request failed: {} {}", http.method(), http.path(), e);
             refuse(http, 500, 500, String.valueOf(e.getMessage()));
         });
@@ -125,7 +123,7 @@ public final class ConnectApi implements AutoCloseable {
             return;
         }
         isClosed = true;
-        javalin.stop();
+
         listener.close();
         try {
             worker.close();

@@ -1,7 +1,7 @@
 package io.millrace.connect.worker;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -34,88 +34,88 @@ final class ConnectorRoutes {
         this.herder = herder;
     }
 
-    void addTo(Javalin javalin) {
-        javalin.get("/connectors", http -> ConnectApi.answer(http, OK, list(http.queryParams("expand"))));
-        javalin.post("/connectors", http -> create(new ConnectCall(http)));
-        javalin.get(ONE, http -> {
+    void addTo(RoutesConfig routes) {
+        routes.get("/connectors", http -> ConnectApi.answer(http, OK, list(http.queryParams("expand"))));
+        routes.post("/connectors", http -> create(new ConnectCall(http)));
+        routes.get(ONE, http -> {
             ConnectCall call = new ConnectCall(http);
             ConnectorInfo info = ConnectCall.ask(answer -> herder.connectorInfo(call.connector(), answer));
             ConnectApi.answer(http, OK, info);
         });
-        javalin.delete(ONE, http -> {
+        routes.delete(ONE, http -> {
             ConnectCall call = new ConnectCall(http);
             ConnectCall.<Herder.Created<ConnectorInfo>>ask(
                     answer -> herder.deleteConnectorConfig(call.connector(), answer));
             http.status(NO_CONTENT);
         });
-        javalin.get(ONE + "/config", http -> {
+        routes.get(ONE + "/config", http -> {
             ConnectCall call = new ConnectCall(http);
             Map<String, String> config = ConnectCall.ask(answer -> herder.connectorConfig(call.connector(), answer));
             ConnectApi.answer(http, OK, config);
         });
-        javalin.put(ONE + "/config", http -> {
+        routes.put(ONE + "/config", http -> {
             ConnectCall call = new ConnectCall(http);
             Map<String, String> config = named(call.connector(), call.body(ConnectCall.CONFIG));
             created(call, ConnectCall.ask(answer -> herder.putConnectorConfig(call.connector(), config, true, answer)));
         });
-        javalin.patch(ONE + "/config", http -> {
+        routes.patch(ONE + "/config", http -> {
             ConnectCall call = new ConnectCall(http);
             Map<String, String> patch = call.body(ConnectCall.CONFIG);
             created(call, ConnectCall.ask(answer -> herder.patchConnectorConfig(call.connector(), patch, answer)));
         });
-        javalin.get(
+        routes.get(
                 ONE + "/status",
                 http -> ConnectApi.answer(http, OK, herder.connectorStatus(http.pathParam("connector"))));
-        addSteps(javalin);
-        addTasks(javalin);
-        addTopicsAndOffsets(javalin);
+        addSteps(routes);
+        addTasks(routes);
+        addTopicsAndOffsets(routes);
     }
 
-    private void addSteps(Javalin javalin) {
-        javalin.post(ONE + "/restart", http -> restart(new ConnectCall(http)));
-        javalin.put(ONE + "/pause", http -> {
+    private void addSteps(RoutesConfig routes) {
+        routes.post(ONE + "/restart", http -> restart(new ConnectCall(http)));
+        routes.put(ONE + "/pause", http -> {
             herder.pauseConnector(http.pathParam("connector"));
             http.status(ACCEPTED);
         });
-        javalin.put(ONE + "/resume", http -> {
+        routes.put(ONE + "/resume", http -> {
             herder.resumeConnector(http.pathParam("connector"));
             http.status(ACCEPTED);
         });
-        javalin.put(ONE + "/stop", http -> {
+        routes.put(ONE + "/stop", http -> {
             ConnectCall.<Void>ask(answer -> herder.stopConnector(http.pathParam("connector"), answer));
             http.status(NO_CONTENT);
         });
     }
 
-    private void addTasks(Javalin javalin) {
-        javalin.get(ONE + "/tasks", http -> {
+    private void addTasks(RoutesConfig routes) {
+        routes.get(ONE + "/tasks", http -> {
             ConnectCall call = new ConnectCall(http);
             List<TaskInfo> tasks = ConnectCall.ask(answer -> herder.taskConfigs(call.connector(), answer));
             ConnectApi.answer(http, OK, tasks);
         });
-        javalin.get(ONE + "/tasks/{task}/status", http -> ConnectApi.answer(http, OK, herder.taskStatus(task(http))));
-        javalin.post(ONE + "/tasks/{task}/restart", http -> {
+        routes.get(ONE + "/tasks/{task}/status", http -> ConnectApi.answer(http, OK, herder.taskStatus(task(http))));
+        routes.post(ONE + "/tasks/{task}/restart", http -> {
             ConnectorTaskId task = task(http);
             ConnectCall.<Void>ask(answer -> herder.restartTask(task, answer));
             http.status(NO_CONTENT);
         });
     }
 
-    private void addTopicsAndOffsets(Javalin javalin) {
-        javalin.get(ONE + "/topics", http -> {
+    private void addTopicsAndOffsets(RoutesConfig routes) {
+        routes.get(ONE + "/topics", http -> {
             ActiveTopicsInfo topics = herder.connectorActiveTopics(http.pathParam("connector"));
             ConnectApi.answer(http, OK, Map.of(topics.connector(), topics));
         });
-        javalin.put(ONE + "/topics/reset", http -> {
+        routes.put(ONE + "/topics/reset", http -> {
             herder.resetConnectorActiveTopics(http.pathParam("connector"));
             http.status(ACCEPTED);
         });
-        javalin.get(ONE + "/offsets", http -> {
+        routes.get(ONE + "/offsets", http -> {
             ConnectorOffsets offsets =
                     ConnectCall.ask(answer -> herder.connectorOffsets(http.pathParam("connector"), answer));
             ConnectApi.answer(http, OK, offsets);
         });
-        javalin.patch(ONE + "/offsets", http -> {
+        routes.patch(ONE + "/offsets", http -> {
             ConnectCall call = new ConnectCall(http);
             ConnectorOffsets offsets = call.body(new TypeReference<>() {});
             if (offsets.offsets() == null || offsets.offsets().isEmpty()) {
@@ -125,7 +125,7 @@ final class ConnectorRoutes {
                     ConnectCall.ask(answer -> herder.alterConnectorOffsets(call.connector(), offsets.toMap(), answer));
             ConnectApi.answer(http, OK, message);
         });
-        javalin.delete(ONE + "/offsets", http -> {
+        routes.delete(ONE + "/offsets", http -> {
             Message message =
                     ConnectCall.ask(answer -> herder.resetConnectorOffsets(http.pathParam("connector"), answer));
             ConnectApi.answer(http, OK, message);

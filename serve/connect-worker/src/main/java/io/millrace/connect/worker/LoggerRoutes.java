@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,16 +25,16 @@ final class LoggerRoutes {
             String level,
             @JsonProperty("last_modified") @Nullable Long lastModified) {}
 
-    void addTo(Javalin javalin) {
-        javalin.get("/admin/loggers", http -> ConnectApi.answer(http, 200, all()));
-        javalin.get("/admin/loggers/{logger}", http -> {
+    void addTo(RoutesConfig routes) {
+        routes.get("/admin/loggers", http -> ConnectApi.answer(http, 200, all()));
+        routes.get("/admin/loggers/{logger}", http -> {
             Logger logger = loggers.exists(name(http));
             if (logger == null) {
                 throw new NotFoundException("Logger " + http.pathParam("logger") + " not found.");
             }
             ConnectApi.answer(http, 200, level(logger));
         });
-        javalin.put("/admin/loggers/{logger}", http -> {
+        routes.put("/admin/loggers/{logger}", http -> {
             Map<String, String> body = new ConnectCall(http).body(ConnectCall.CONFIG);
             List<String> changed = set(name(http), body.get("level"));
             if ("cluster".equals(http.queryParam("scope"))) {

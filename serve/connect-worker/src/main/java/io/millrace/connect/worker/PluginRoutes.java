@@ -1,6 +1,6 @@
 package io.millrace.connect.worker;
 
-import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +21,14 @@ final class PluginRoutes {
         this.herder = herder;
     }
 
-    void addTo(Javalin javalin) {
-        javalin.get(
+    void addTo(RoutesConfig routes) {
+        routes.get(
                 "/connector-plugins",
                 http -> ConnectApi.answer(http, 200, list(new ConnectCall(http).flag("connectorsOnly", true))));
-        javalin.get(
+        routes.get(
                 "/connector-plugins/{plugin}/config",
                 http -> ConnectApi.answer(http, 200, herder.connectorPluginConfig(http.pathParam("plugin"))));
-        javalin.put("/connector-plugins/{plugin}/config/validate", http -> {
+        routes.put("/connector-plugins/{plugin}/config/validate", http -> {
             Map<String, String> config = new ConnectCall(http).body(ConnectCall.CONFIG);
             String plugin = http.pathParam("plugin");
             String given = config.get("connector.class");

@@ -1,6 +1,6 @@
 package io.millrace.registry.http;
 
-import io.javalin.Javalin;
+import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.millrace.access.Rights;
@@ -26,37 +26,39 @@ final class RegistryApi implements AutoCloseable {
     private static final int THREADS = 32;
 
     private final Registry registry;
-    private final Javalin javalin;
+    private final HttpListener listener;
 
-    private RegistryApi(Registry registry, Javalin javalin) {
+    private RegistryApi(Registry registry, HttpListener listener) {
         this.registry = registry;
-        this.javalin = javalin;
+        this.listener = listener;
     }
 
     static RegistryApi start(String bootstrapServers, HttpListener listener) {
         Registry registry = new Registry(bootstrapServers);
-        Javalin javalin = listener.createServer("millrace-registry-http", THREADS, Rights::ofRegistry);
+        listener.serve("millrace-registry-http", THREADS, Rights::ofRegistry, routes -> addRoutes(routes, registry));
+        return new RegistryApi(registry, listener);
+    }
+
+    private static void addRoutes(RoutesConfig routes, Registry registry) {
         for (Route route : routes(registry)) {
-            add(javalin, route, route.path());
-            add(javalin, route, "/contexts/{context}" + (route.path().equals("/") ? "" : route.path()));
+            add(routes, route, route.path());
+            add(routes, route, "/contexts/{context}" + (route.path().equals("/") ? "" : route.path()));
         }
-        javalin.exception(
+        routes.exception(
                 RegistryException.class, (e, context) -> refuse(context, e.status(), e.code(), e.getMessage()));
-        javalin.exception(
+        routes.exception(
                 ApiException.class,
                 (e, context) -> refuse(context, e.status(), e.status(), e.getMessage() + " " + e.hint()));
-        javalin.exception(
+        routes.exception(
                 HttpResponseException.class,
                 (e, context) ->
                         refuse(context, e.getStatus(), e.getStatus(), "HTTP " + e.getStatus() + " " + e.getMessage()));
-        javalin.exception(
+        routes.exception(
                 RegistryUnavailableException.class, (e, context) -> refuse(context, 500, STORE_FAILED, e.getMessage()));
-        javalin.exception(Exception.class, (e, context) -> {
+        routes.exception(Exception.class, (e, context) -> {
             LOG.error("Request failed: {} {}", context.method(), context.path(), e);
             refuse(context, 500, STORE_FAILED, "The registry failed on this request; its log says why.");
         });
-        javalin.start();
-        return new RegistryApi(registry, javalin);
     }
 
     private static List<Route> routes(Registry registry) {
@@ -66,9 +68,9 @@ final class RegistryApi implements AutoCloseable {
         return routes;
     }
 
-    private static void add(Javalin javalin, Route route, String path) {
+    private static void add(RoutesConfig routes, Route route, String path) {
         HttpListener.addRoute(
-                javalin,
+                routes,
                 route.method(),
                 path,
                 context -> answer(context, route.action().answer(new Call(context))));
@@ -89,7 +91,7 @@ final class RegistryApi implements AutoCloseable {
 
     @Override
     public void close() {
-        javalin.stop();
+        listener.close();
         registry.close();
     }
 }
