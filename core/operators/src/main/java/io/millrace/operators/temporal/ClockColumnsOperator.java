@@ -2,36 +2,28 @@ package io.millrace.operators.temporal;
 
 import io.millrace.data.Batch;
 import io.millrace.data.Limits;
-import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.Output;
-import io.millrace.dataflow.Spillable;
-import io.millrace.dataflow.Spillable.WithTimers.Timer;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.Snapshots;
-import io.millrace.operators.WholeRowHashes;
 import io.millrace.plan.ClockColumns;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
-import io.millrace.state.KeyTable;
-import io.millrace.state.TimeQueue;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalType;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@link ClockColumns}: a row gets the clock of the epoch in which it arrives, and a new one whenever a step has changed.
  *
  * <p>A row whose steps will not change again gets the time at which searches end. It needs no state, because its retraction gets that time too.
  */
-public final class ClockColumnsOperator implements Spillable.WithTimers {
+public final class ClockColumnsOperator extends ClockedOperator {
     private static final int VERSION = 1;
     private static final long NEVER = ClockSearch.NEVER;
     private static final long FINAL = ClockSearch.HORIZON_MILLIS;
@@ -39,33 +31,19 @@ public final class ClockColumnsOperator implements Spillable.WithTimers {
     /** In place of the time of the next change: the slot has no row. */
     private static final long FREE = Long.MIN_VALUE;
 
-    private static final int MIN_TIMERS_TO_COMPACT = 1024;
-
     /** Each gives two rows. */
     private static final int UPDATES_PER_BATCH = Limits.BATCH_ROWS / 2;
 
     private final StepSearch steps;
-    private final int[] allColumns;
-    private final WholeRowHashes hashes;
-    private final KeyTable rows;
 
-    /** By slot: the number of copies of the row, the time that it was emitted with, and when it changes next. */
-    private long[] copies = {};
-
+    /** By slot: the time that the row was emitted with, and when it changes next. */
     private long[] shownMillis = {};
+
     private long[] changeMillis = {};
 
-    /** Also has the timers of rows that were retracted, until they are due or outnumber the others. */
-    private TimeQueue timers = new TimeQueue();
-
-    private long nowMillis = Long.MIN_VALUE;
-    private @Nullable OperatorContext context;
-
     private ClockColumnsOperator(List<LogicalType> types, StepSearch steps) {
+        super(types);
         this.steps = steps;
-        this.allColumns = IntStream.range(0, types.size()).toArray();
-        this.hashes = new WholeRowHashes(allColumns, types);
-        this.rows = new KeyTable(types);
     }
 
     public static OperatorFactory factory(ClockColumns node, ExpressionCompiler compiler) {
@@ -77,11 +55,6 @@ public final class ClockColumnsOperator implements Spillable.WithTimers {
                         () -> new ClockColumnsOperator(types, new StepSearch(steps)))
                 .spilling()
                 .acceptingResults(true);
-    }
-
-    @Override
-    public void open(OperatorContext newContext) {
-        context = newContext;
     }
 
     @Override
@@ -147,14 +120,7 @@ public final class ClockColumnsOperator implements Spillable.WithTimers {
     }
 
     @Override
-    public void advanceTime(long watermarkMillis, Output output) {
-        advanceClock(output);
-        if (timers.size() > Math.max(MIN_TIMERS_TO_COMPACT, 2 * rows.size())) {
-            scheduleAll();
-        }
-    }
-
-    private void advanceClock(Output output) {
+    void advanceClock(Output output) {
         nowMillis = firesUntil(Long.MIN_VALUE);
         while (nextTimerMillis() <= nowMillis) {
             int[] due = new int[Math.min(timers.size(), UPDATES_PER_BATCH)];
@@ -210,13 +176,9 @@ public final class ClockColumnsOperator implements Spillable.WithTimers {
         output.emit(ClockSearch.withClock(due.gather(picked, count).withRowKinds(kinds), Arrays.copyOf(times, count)));
     }
 
-    private void scheduleAll() {
-        timers = new TimeQueue();
-        for (int slot = 0; slot < rows.slotLimit(); slot++) {
-            if (copies[slot] > 0) {
-                timers.add(changeMillis[slot], slot);
-            }
-        }
+    @Override
+    long dueMillis(int slot) {
+        return changeMillis[slot];
     }
 
     private void remove(int slot) {
@@ -230,11 +192,6 @@ public final class ClockColumnsOperator implements Spillable.WithTimers {
         copies = SlotArrays.grow(copies, rows.slotLimit(), 0);
         shownMillis = SlotArrays.grow(shownMillis, rows.slotLimit(), 0);
         changeMillis = SlotArrays.grow(changeMillis, rows.slotLimit(), FREE);
-    }
-
-    @Override
-    public long nextTimerMillis() {
-        return timers.isEmpty() ? Long.MAX_VALUE : timers.firstTime();
     }
 
     /** Bytes: version, the clock, the rows, then by slot the copies, the times that they have, and the times of their next changes. */
@@ -260,16 +217,6 @@ public final class ClockColumnsOperator implements Spillable.WithTimers {
     }
 
     @Override
-    public KeyTable keys() {
-        return rows;
-    }
-
-    @Override
-    public int[] keyColumns(int input) {
-        return allColumns;
-    }
-
-    @Override
     public void writeKeys(int[] keySlots, int count, RecordWriter[] records) {
         for (int i = 0; i < count; i++) {
             int slot = keySlots[i];
@@ -287,54 +234,8 @@ public final class ClockColumnsOperator implements Spillable.WithTimers {
             copies[slot] = records[i].readCount();
             shownMillis[slot] = records[i].readNumber();
             changeMillis[slot] = records[i].readNumber();
-            timers.add(changeMillis[slot], slot);
+            schedule(slot);
         }
-    }
-
-    @Override
-    public void writeProgress(RecordWriter out) {
-        out.writeNumber(nowMillis);
-    }
-
-    @Override
-    public void readProgress(RecordReader in) {
-        nowMillis = in.readNumber();
-    }
-
-    @Override
-    public Batch withKeyHashes(Batch batch, int[] keyColumns) {
-        return hashes.attachedTo(batch, keyColumns);
-    }
-
-    @Override
-    public Timer timer(int slot) {
-        return Timer.of(changeMillis[slot], rows, slot);
-    }
-
-    @Override
-    public boolean isProcessingTime() {
-        return true;
-    }
-
-    @Override
-    public long firesUntil(long watermarkMillis) {
-        return Math.max(
-                nowMillis, Objects.requireNonNull(context, "context").clock().processingTimeMillis());
-    }
-
-    @Override
-    public boolean firesBeforeRows() {
-        return true;
-    }
-
-    @Override
-    public long stateRows() {
-        return rows.size();
-    }
-
-    @Override
-    public long stateBytes() {
-        return rows.sizeBytes() + timers.sizeBytes() + 3L * copies.length * Long.BYTES;
     }
 
     @Override

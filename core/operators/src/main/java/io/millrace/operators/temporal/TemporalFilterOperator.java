@@ -3,32 +3,25 @@ package io.millrace.operators.temporal;
 import io.millrace.data.Batch;
 import io.millrace.data.FailedRow;
 import io.millrace.data.Limits;
-import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.Output;
-import io.millrace.dataflow.Spillable;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.Snapshots;
-import io.millrace.operators.WholeRowHashes;
 import io.millrace.plan.TemporalFilter;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
-import io.millrace.state.KeyTable;
-import io.millrace.state.TimeQueue;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.RowType;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@link TemporalFilter}: passes each row from the time when it becomes valid until it expires, by the clock of the epoch.
@@ -37,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * stays in the result for ever. For the same reason the state does not hold the whole result. A row that the calendar will bring back, as when local
  * time is set back, stays in the state with its next period.
  */
-public final class TemporalFilterOperator implements Spillable.WithTimers {
+public final class TemporalFilterOperator extends ClockedOperator {
     private static final int VERSION = 1;
     private static final long NEVER = ClockSearch.NEVER;
     /** In place of the time at which a row enters the result. */
@@ -45,33 +38,20 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
     /** In place of the time at which a row leaves: the slot has no row. */
     private static final long FREE = Long.MIN_VALUE;
 
-    private static final int MIN_TIMERS_TO_COMPACT = 1024;
-
     private final Validity validity;
-    private final int[] allColumns;
-    private final WholeRowHashes hashes;
-    private final KeyTable rows;
-    /** By slot: the number of copies of the row, which is 0 for a free slot; when it enters; when it leaves. */
-    private long[] copies = {};
 
+    /** By slot: when the row enters, and when it leaves. */
     private long[] enterMillis = {};
+
     private long[] leaveMillis = {};
-
-    /** Also has the timers of rows that were retracted, until they are due or outnumber the others. */
-    private TimeQueue timers = new TimeQueue();
-
-    private long nowMillis = Long.MIN_VALUE;
-    private @Nullable OperatorContext context;
 
     private final int[] dueSlots = new int[Limits.BATCH_ROWS];
     private final byte[] dueKinds = new byte[Limits.BATCH_ROWS];
     private int dueCount;
 
     private TemporalFilterOperator(RowType type, Validity validity) {
+        super(type.getChildren());
         this.validity = validity;
-        this.allColumns = IntStream.range(0, type.getFieldCount()).toArray();
-        this.hashes = new WholeRowHashes(allColumns, type.getChildren());
-        this.rows = new KeyTable(type.getChildren());
     }
 
     public static OperatorFactory factory(TemporalFilter node, ExpressionCompiler compiler) {
@@ -84,11 +64,6 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
     }
 
     @Override
-    public void open(OperatorContext newContext) {
-        context = newContext;
-    }
-
-    @Override
     public void process(int input, Batch batch, Output output) {
         advanceClock(output);
         int size = batch.size();
@@ -96,7 +71,7 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
         Consumer<FailedRow> rejectOnce = row -> {
             if (!failed.get(row.row())) {
                 failed.set(row.row());
-                Objects.requireNonNull(context, "the operator was not opened").reject(row);
+                context().reject(row);
             }
         };
         Validity.Periods periods = validity.next(batch, nowMillis, rejectOnce);
@@ -191,14 +166,7 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
     }
 
     @Override
-    public void advanceTime(long watermarkMillis, Output output) {
-        advanceClock(output);
-        if (timers.size() > Math.max(MIN_TIMERS_TO_COMPACT, 2 * rows.size())) {
-            scheduleAll();
-        }
-    }
-
-    private void advanceClock(Output output) {
+    void advanceClock(Output output) {
         nowMillis = firesUntil(Long.MIN_VALUE);
         while (!timers.isEmpty() && timers.firstTime() <= nowMillis) {
             int[] due = takeDue();
@@ -259,21 +227,9 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
         }
     }
 
-    private long dueMillis(int slot) {
+    @Override
+    long dueMillis(int slot) {
         return enterMillis[slot] == ENTERED ? leaveMillis[slot] : enterMillis[slot];
-    }
-
-    private void schedule(int slot) {
-        timers.add(dueMillis(slot), slot);
-    }
-
-    private void scheduleAll() {
-        timers = new TimeQueue();
-        for (int slot = 0; slot < rows.slotLimit(); slot++) {
-            if (copies[slot] > 0) {
-                schedule(slot);
-            }
-        }
     }
 
     private void remove(int slot) {
@@ -285,11 +241,6 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
         copies = SlotArrays.grow(copies, rows.slotLimit(), 0);
         enterMillis = SlotArrays.grow(enterMillis, rows.slotLimit(), ENTERED);
         leaveMillis = SlotArrays.grow(leaveMillis, rows.slotLimit(), FREE);
-    }
-
-    @Override
-    public long nextTimerMillis() {
-        return timers.isEmpty() ? Long.MAX_VALUE : timers.firstTime();
     }
 
     /** Bytes: version, the clock, the rows, then by slot the copies, the times of entering, and the times of leaving. */
@@ -315,16 +266,6 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
     }
 
     @Override
-    public KeyTable keys() {
-        return rows;
-    }
-
-    @Override
-    public int[] keyColumns(int input) {
-        return allColumns;
-    }
-
-    @Override
     public void writeKeys(int[] keySlots, int count, RecordWriter[] records) {
         for (int i = 0; i < count; i++) {
             int slot = keySlots[i];
@@ -343,52 +284,6 @@ public final class TemporalFilterOperator implements Spillable.WithTimers {
             leaveMillis[slot] = records[i].readNumber();
             schedule(slot);
         }
-    }
-
-    @Override
-    public void writeProgress(RecordWriter out) {
-        out.writeNumber(nowMillis);
-    }
-
-    @Override
-    public void readProgress(RecordReader in) {
-        nowMillis = in.readNumber();
-    }
-
-    @Override
-    public Batch withKeyHashes(Batch batch, int[] keyColumns) {
-        return hashes.attachedTo(batch, keyColumns);
-    }
-
-    @Override
-    public Timer timer(int slot) {
-        return Timer.of(dueMillis(slot), rows, slot);
-    }
-
-    @Override
-    public boolean isProcessingTime() {
-        return true;
-    }
-
-    @Override
-    public long firesUntil(long watermarkMillis) {
-        return Math.max(
-                nowMillis, Objects.requireNonNull(context, "context").clock().processingTimeMillis());
-    }
-
-    @Override
-    public boolean firesBeforeRows() {
-        return true;
-    }
-
-    @Override
-    public long stateRows() {
-        return rows.size();
-    }
-
-    @Override
-    public long stateBytes() {
-        return rows.sizeBytes() + timers.sizeBytes() + 3L * copies.length * Long.BYTES;
     }
 
     @Override

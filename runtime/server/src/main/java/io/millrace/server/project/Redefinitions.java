@@ -84,10 +84,6 @@ public final class Redefinitions {
         return postponed.contains(pipeline);
     }
 
-    public synchronized boolean hasPostponed() {
-        return !postponed.isEmpty();
-    }
-
     /** Hands over the postponed pipelines whose turn has come, each after those that it reads. */
     public synchronized void release(ProjectCatalog catalog, Consumer<Pipeline> update) {
         postponed.removeIf(name -> catalog.pipeline(name).isEmpty());
