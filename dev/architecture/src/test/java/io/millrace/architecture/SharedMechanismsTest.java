@@ -136,6 +136,7 @@ class SharedMechanismsTest {
                         "SyncedResponses",
                         "TransactionSync",
                         // These configure, start and stop the broker.
+                        "Acceptors",
                         "BrokerSettings",
                         "DeletedLogs",
                         "EmbeddedBroker",
