@@ -2,9 +2,10 @@ package io.millrace.flinksql;
 
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.spec.SortField;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementEdits;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ final class AggregateSyntax {
 
     private final ExtraAggregateModule module;
     private final SqlStatement statement;
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
 
     private final StatementEdits edits;
 
@@ -66,13 +67,13 @@ final class AggregateSyntax {
         AggregateSyntax syntax = new AggregateSyntax(statement, module);
         boolean isInQuery = false;
         for (int at = 0; at < syntax.tokens.size(); at++) {
-            SqlToken token = syntax.tokens.get(at);
+            Token token = syntax.tokens.get(at);
             if (isInQuery
                     && syntax.isCall(at)
-                    && Stream.of(environment.listUserDefinedFunctions()).noneMatch(token::isWord)) {
+                    && Stream.of(environment.listUserDefinedFunctions()).noneMatch(token::is)) {
                 syntax.rewriteCall(at);
             }
-            isInQuery |= token.isWord("SELECT");
+            isInQuery |= token.is("SELECT");
         }
         if (!syntax.edits.hasInsertions()) {
             return statement;
@@ -85,13 +86,13 @@ final class AggregateSyntax {
     }
 
     private boolean isCall(int at) {
-        if (tokens.get(at).kind() != SqlToken.Kind.WORD || !isSymbol(at + 1, "(")) {
+        if (tokens.get(at).kind() != Token.Kind.WORD || !isSymbol(at + 1, "(")) {
             return false;
         }
-        SqlToken before = tokens.get(at - 1);
-        boolean isExpression = before.kind() == SqlToken.Kind.WORD
+        Token before = tokens.get(at - 1);
+        boolean isExpression = before.kind() == Token.Kind.WORD
                 ? BEFORE_EXPRESSION.contains(name(at - 1))
-                : before.kind() == SqlToken.Kind.SYMBOL && !before.isSymbol(".") && !before.isSymbol(")");
+                : before.kind() == Token.Kind.SYMBOL && !before.is(".") && !before.is(")");
         if (!isExpression
                 || !(SYNONYMS.contains(name(at))
                         || ExtraAggregate.Kind.named(name(at)).isPresent())) {
@@ -125,7 +126,7 @@ final class AggregateSyntax {
 
     private void rewriteOrdered(int at, ExtraAggregate.Kind kind, int first, int close) {
         boolean isWithinGroup = isWord(close + 1, "WITHIN") && isWord(close + 2, "GROUP") && isSymbol(close + 3, "(");
-        int order = isWithinGroup ? close + 4 : find(first, token -> token.isWord("ORDER"));
+        int order = isWithinGroup ? close + 4 : find(first, token -> token.is("ORDER"));
         boolean isOrdered = isWord(order, "ORDER") && isWord(order + 1, "BY");
         boolean collects = kind == ExtraAggregate.Kind.ARRAY_AGG || kind == ExtraAggregate.Kind.LISTAGG;
         boolean isPercentile =
@@ -153,7 +154,7 @@ final class AggregateSyntax {
     private List<SortField> sortKeys(int call, int firstArgument, int from) {
         List<SortField> keys = new ArrayList<>();
         for (int start = from; start == from || isSymbol(start - 1, ","); ) {
-            int next = find(start, token -> token.isSymbol(","));
+            int next = find(start, token -> token.is(","));
             boolean placesNulls = isWord(next - 2, "NULLS") && (isWord(next - 1, "FIRST") || isWord(next - 1, "LAST"));
             int end = placesNulls ? next - 2 : next;
             boolean isDescending = isWord(end - 1, "DESC");
@@ -170,7 +171,7 @@ final class AggregateSyntax {
 
     /** Equal values could otherwise have different places. */
     private void checkDistinctKey(int argument, int start, int end) {
-        int argumentEnd = find(argument, token -> token.isSymbol(",") || token.isWord("ORDER"));
+        int argumentEnd = find(argument, token -> token.is(",") || token.is("ORDER"));
         if (!text(argument, argumentEnd).equalsIgnoreCase(text(start, end))) {
             throw SqlError.in(
                     statement,
@@ -181,17 +182,15 @@ final class AggregateSyntax {
     }
 
     private String text(int from, int to) {
-        return tokens.subList(from, to).stream().map(SqlToken::text).collect(Collectors.joining(" "));
+        return tokens.subList(from, to).stream().map(Token::text).collect(Collectors.joining(" "));
     }
 
     /** The first wanted token outside of inner brackets, or else the closing bracket; the number of tokens if there is neither. */
-    private int find(int from, Predicate<SqlToken> wanted) {
+    private int find(int from, Predicate<Token> wanted) {
         int depth = 0;
         for (int at = from; at < tokens.size(); at++) {
-            SqlToken token = tokens.get(at);
-            depth += token.isSymbol("(") || token.isSymbol("[")
-                    ? 1
-                    : token.isSymbol(")") || token.isSymbol("]") ? -1 : 0;
+            Token token = tokens.get(at);
+            depth += token.is("(") || token.is("[") ? 1 : token.is(")") || token.is("]") ? -1 : 0;
             if (depth < 0 || (depth == 0 && wanted.test(token))) {
                 return at;
             }
@@ -200,7 +199,7 @@ final class AggregateSyntax {
     }
 
     private void rename(int at, ExtraAggregate.Kind kind, List<SortField> order) {
-        edits.replace(at, SqlToken.quoted(module.declare(new ExtraAggregate(kind, order))));
+        edits.replace(at, SqlDialect.FLINK.quoted(module.declare(new ExtraAggregate(kind, order))));
     }
 
     private String name(int at) {
@@ -208,10 +207,10 @@ final class AggregateSyntax {
     }
 
     private boolean isWord(int at, String word) {
-        return at < tokens.size() && tokens.get(at).isWord(word);
+        return at < tokens.size() && tokens.get(at).is(word);
     }
 
     private boolean isSymbol(int at, String symbol) {
-        return at < tokens.size() && tokens.get(at).isSymbol(symbol);
+        return at < tokens.size() && tokens.get(at).is(symbol);
     }
 }

@@ -14,6 +14,7 @@ import io.millrace.planner.functions.InlineFunctions;
 import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.logical.Rewrites;
 import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.result.SqlResult;
 import io.millrace.planner.tables.ColumnlessTable;
@@ -25,7 +26,6 @@ import io.millrace.planner.text.MaterializedSyntax;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
@@ -185,26 +185,25 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
     /** The columns whose definition ends with {@code NULL}, and not with {@code NOT NULL}. */
     private static List<String> declaredNull(SqlStatement statement) {
         List<String> columns = new ArrayList<>();
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         String column = "";
         int parentheses = 0;
         int angles = 0;
         for (int i = 1; i + 1 < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
-            parentheses += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+            Token token = tokens.get(i);
+            parentheses += token.is("(") ? 1 : token.is(")") ? -1 : 0;
             if (parentheses != 1) {
                 continue;
             }
-            SqlToken before = tokens.get(i - 1);
-            boolean opensType =
-                    before.isWord("ROW") || before.isWord("MAP") || before.isWord("ARRAY") || before.isWord("MULTISET");
-            if (token.isSymbol("<") && opensType) {
+            Token before = tokens.get(i - 1);
+            boolean opensType = before.is("ROW") || before.is("MAP") || before.is("ARRAY") || before.is("MULTISET");
+            if (token.is("<") && opensType) {
                 angles++;
-            } else if (token.isSymbol(">") && angles > 0) {
+            } else if (token.is(">") && angles > 0) {
                 angles--;
-            } else if (angles == 0 && (token.isSymbol("(") || token.isSymbol(","))) {
+            } else if (angles == 0 && (token.is("(") || token.is(","))) {
                 column = tokens.get(i + 1).value();
-            } else if (angles == 0 && token.isWord("NULL") && !before.isWord("NOT")) {
+            } else if (angles == 0 && token.is("NULL") && !before.is("NOT")) {
                 columns.add(column);
             }
         }
@@ -218,7 +217,7 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
         }
         StringBuilder text = new StringBuilder(environment.secrets().define(statement));
         if (!environment.hasTemporaryTables() && !statement.hasLeading("VIEW") && !statement.hasLeading("FUNCTION")) {
-            for (SqlToken token : statement.leading("TEMPORARY")) {
+            for (Token token : statement.leading("TEMPORARY")) {
                 int start = token.start() - statement.start();
                 text.replace(
                         start,
@@ -288,14 +287,14 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
         }
     }
 
-    private static boolean hasPartitionedArgument(List<SqlToken> tokens) {
+    private static boolean hasPartitionedArgument(List<Token> tokens) {
         for (int i = 2; i + 2 < tokens.size(); i++) {
-            if (tokens.get(i).isWord("TABLE") && !tokens.get(i - 2).isWord("SESSION")) {
+            if (tokens.get(i).is("TABLE") && !tokens.get(i - 2).is("SESSION")) {
                 int after = i + 2;
-                while (after + 2 < tokens.size() && tokens.get(after).isSymbol(".")) {
+                while (after + 2 < tokens.size() && tokens.get(after).is(".")) {
                     after += 2;
                 }
-                if (tokens.get(after).isWord("PARTITION")) {
+                if (tokens.get(after).is("PARTITION")) {
                     return true;
                 }
             }
@@ -304,7 +303,7 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
     }
 
     /** As in PostgreSQL, the list may name only the first columns. */
-    private static List<String> renamed(List<String> columns, List<SqlToken> newNames, SqlStatement statement) {
+    private static List<String> renamed(List<String> columns, List<Token> newNames, SqlStatement statement) {
         if (newNames.size() > columns.size()) {
             throw SqlError.in(
                     statement,
@@ -314,7 +313,7 @@ public final class CalciteFrontEnd implements FlinkFrontEnd {
         }
         List<String> names = new ArrayList<>(columns);
         for (int i = 0; i < newNames.size(); i++) {
-            SqlToken name = newNames.get(i);
+            Token name = newNames.get(i);
             if (columns.lastIndexOf(name.value()) >= newNames.size()) {
                 throw SqlError.in(statement, name, "Column '" + name.value() + "' is named twice", "Name all columns.");
             }

@@ -1,7 +1,7 @@
 package io.millrace.flinksql;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,28 +23,27 @@ final class GrandTotalArguments {
 
     /** The same statement if it has no such query. Its tokens keep their places in the file. */
     static SqlStatement nullable(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         TreeSet<Integer> calls = new TreeSet<>();
         for (int i = 0; i < tokens.size(); i++) {
-            if (tokens.get(i).isWord("SELECT")) {
+            if (tokens.get(i).is("SELECT")) {
                 List<Integer> own = tokensOfQuery(tokens, i);
                 if (own.stream().anyMatch(at -> beginsGroupingSets(tokens, at))) {
                     own.stream().filter(at -> isCall(tokens, at)).forEach(calls::add);
-                } else if (own.stream().anyMatch(at -> tokens.get(at).isWord("GROUP"))) {
+                } else if (own.stream().anyMatch(at -> tokens.get(at).is("GROUP"))) {
                     own.stream()
                             .filter(at -> isCall(tokens, at))
-                            .filter(at -> NULL_FOR_ONE_ROW.stream().anyMatch(tokens.get(at)::isWord))
+                            .filter(at -> NULL_FOR_ONE_ROW.stream().anyMatch(tokens.get(at)::is))
                             .forEach(calls::add);
                 }
             }
         }
         SqlStatement result = statement;
         for (int call : calls.descendingSet()) {
-            List<SqlToken> now = result.tokens();
-            int first =
-                    now.get(call + 2).isWord("DISTINCT") || now.get(call + 2).isWord("ALL") ? call + 3 : call + 2;
+            List<Token> now = result.tokens();
+            int first = now.get(call + 2).is("DISTINCT") || now.get(call + 2).is("ALL") ? call + 3 : call + 2;
             int last = closing(now, call + 1) - 1;
-            if (first <= last && last + 1 < now.size() && !now.get(first).isSymbol("*")) {
+            if (first <= last && last + 1 < now.size() && !now.get(first).is("*")) {
                 result = result.withInserted(now.get(last).end(), " END")
                         .withInserted(now.get(first).start(), " CASE WHEN TRUE THEN ");
             }
@@ -53,13 +52,13 @@ final class GrandTotalArguments {
     }
 
     /** The indexes of the tokens of one SELECT, without its subqueries. */
-    private static List<Integer> tokensOfQuery(List<SqlToken> tokens, int select) {
+    private static List<Integer> tokensOfQuery(List<Token> tokens, int select) {
         List<Integer> own = new ArrayList<>();
         int depth = 0;
         int at = select + 1;
-        while (at + 1 < tokens.size() && depth >= 0 && !tokens.get(at).isWord("SELECT")) {
-            SqlToken next = tokens.get(at + 1);
-            if (tokens.get(at).isSymbol("(") && (next.isWord("SELECT") || next.isWord("WITH"))) {
+        while (at + 1 < tokens.size() && depth >= 0 && !tokens.get(at).is("SELECT")) {
+            Token next = tokens.get(at + 1);
+            if (tokens.get(at).is("(") && (next.is("SELECT") || next.is("WITH"))) {
                 at = closing(tokens, at);
             } else {
                 depth += nesting(tokens.get(at));
@@ -71,7 +70,7 @@ final class GrandTotalArguments {
     }
 
     /** The index of the matching parenthesis; the number of tokens if there is none. */
-    private static int closing(List<SqlToken> tokens, int opening) {
+    private static int closing(List<Token> tokens, int opening) {
         int at = opening;
         for (int depth = 1; depth > 0 && ++at < tokens.size(); ) {
             depth += nesting(tokens.get(at));
@@ -79,20 +78,20 @@ final class GrandTotalArguments {
         return at;
     }
 
-    private static int nesting(SqlToken token) {
-        return token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+    private static int nesting(Token token) {
+        return token.is("(") ? 1 : token.is(")") ? -1 : 0;
     }
 
-    private static boolean beginsGroupingSets(List<SqlToken> tokens, int at) {
-        SqlToken token = tokens.get(at);
-        return token.isWord("ROLLUP")
-                || token.isWord("CUBE")
-                || (token.isWord("GROUPING") && tokens.get(at + 1).isWord("SETS"));
+    private static boolean beginsGroupingSets(List<Token> tokens, int at) {
+        Token token = tokens.get(at);
+        return token.is("ROLLUP")
+                || token.is("CUBE")
+                || (token.is("GROUPING") && tokens.get(at + 1).is("SETS"));
     }
 
-    private static boolean isCall(List<SqlToken> tokens, int at) {
+    private static boolean isCall(List<Token> tokens, int at) {
         return at + 3 < tokens.size()
                 && NULL_WITHOUT_ROWS.contains(tokens.get(at).text().toUpperCase(Locale.ROOT))
-                && tokens.get(at + 1).isSymbol("(");
+                && tokens.get(at + 1).is("(");
     }
 }

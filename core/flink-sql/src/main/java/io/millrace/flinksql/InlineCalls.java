@@ -7,9 +7,10 @@ import static io.millrace.planner.functions.InlineFunctions.text;
 
 import io.millrace.planner.functions.InlineFunctions;
 import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.HashMap;
 import java.util.List;
@@ -37,17 +38,17 @@ final class InlineCalls {
     /** Reads a definition in Flink's dialect, and has Flink validate its expression at its place. */
     InlineFunction read(SqlStatement given) {
         SqlStatement statement = expand(given);
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         int open = open(statement);
         int close = close(tokens, open);
         int keyword = IntStream.range(close, tokens.size())
-                .filter(at -> tokens.get(at).isWord("RETURN"))
+                .filter(at -> tokens.get(at).is("RETURN"))
                 .findFirst()
                 .orElse(tokens.size());
-        List<List<SqlToken>> parameters = split(tokens.subList(open + 1, close), true);
+        List<List<Token>> parameters = split(tokens.subList(open + 1, close), true);
         if (keyword + 1 >= tokens.size()
                 || keyword < close + 3
-                || !tokens.get(close + 1).isWord("RETURNS")
+                || !tokens.get(close + 1).is("RETURNS")
                 || parameters.stream().anyMatch(parameter -> parameter.size() < 2)) {
             throw SqlError.in(
                     statement,
@@ -55,9 +56,9 @@ final class InlineCalls {
                     "This is not the definition of a function",
                     "Write CREATE FUNCTION name(parameter TYPE, …) RETURNS TYPE RETURN expression.");
         }
-        List<SqlToken> body = tokens.subList(keyword + 1, tokens.size());
+        List<Token> body = tokens.subList(keyword + 1, tokens.size());
         body.stream()
-                .filter(token -> token.isWord("SELECT") || token.isWord("OVER"))
+                .filter(token -> token.is("SELECT") || token.is("OVER"))
                 .findFirst()
                 .ifPresent(token -> {
                     throw SqlError.in(
@@ -81,7 +82,7 @@ final class InlineCalls {
                 null);
     }
 
-    private LogicalType type(SqlStatement statement, List<SqlToken> tokens) {
+    private LogicalType type(SqlStatement statement, List<Token> tokens) {
         try {
             return flink.getCatalogManager().getDataTypeFactory().createLogicalType(text(statement, tokens));
         } catch (RuntimeException e) {
@@ -93,7 +94,7 @@ final class InlineCalls {
     private void validate(
             SqlStatement statement, int keyword, List<String> names, List<LogicalType> types, LogicalType result) {
         String columns = IntStream.range(0, names.size())
-                .mapToObj(i -> ", " + cast("NULL", types.get(i)) + " AS " + SqlToken.quoted(names.get(i)))
+                .mapToObj(i -> ", " + cast("NULL", types.get(i)) + " AS " + SqlDialect.FLINK.quoted(names.get(i)))
                 .collect(Collectors.joining());
         int start = statement.tokens().get(keyword).end() - statement.start();
         String inPlace =
@@ -105,13 +106,13 @@ final class InlineCalls {
                 "SELECT 1" + parameters + " WHERE " + cast(statement.text().substring(start), result) + " IS NULL");
     }
 
-    private static String withPlaceholders(List<SqlToken> body, List<String> names) {
+    private static String withPlaceholders(List<Token> body, List<String> names) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < body.size(); i++) {
-            SqlToken token = body.get(i);
-            boolean isValue = token.isIdentifier()
-                    && !(i > 0 && body.get(i - 1).isSymbol("."))
-                    && !(i + 1 < body.size() && body.get(i + 1).isSymbol("("));
+            Token token = body.get(i);
+            boolean isValue = token.isLabel()
+                    && !(i > 0 && body.get(i - 1).is("."))
+                    && !(i + 1 < body.size() && body.get(i + 1).is("("));
             int parameter = isValue ? names.indexOf(token.value()) : -1;
             text.append(i > 0 && body.get(i - 1).end() < token.start() ? " " : "")
                     .append(parameter < 0 ? token.text() : InlineFunction.placeholder(parameter));
@@ -123,14 +124,14 @@ final class InlineCalls {
     SqlStatement expand(SqlStatement given) {
         SqlStatement statement = given;
         for (int at = given.tokens().size() - 2; at > 0 && !functions.isEmpty(); at--) {
-            List<SqlToken> tokens = statement.tokens();
-            SqlToken before = tokens.get(at - 1);
-            boolean isCall = tokens.get(at).isIdentifier()
-                    && tokens.get(at + 1).isSymbol("(")
-                    && !before.isSymbol(".")
-                    && !before.isSymbol(")")
-                    && BEFORE_TABLE.stream().noneMatch(before::isWord)
-                    && (!before.isWord("AS") || given.kind() == StatementKind.CREATE_TABLE);
+            List<Token> tokens = statement.tokens();
+            Token before = tokens.get(at - 1);
+            boolean isCall = tokens.get(at).isLabel()
+                    && tokens.get(at + 1).is("(")
+                    && !before.is(".")
+                    && !before.is(")")
+                    && BEFORE_TABLE.stream().noneMatch(before::is)
+                    && (!before.is("AS") || given.kind() == StatementKind.CREATE_TABLE);
             InlineFunction function =
                     isCall ? functions.called(tokens.get(at).value()).orElse(null) : null;
             if (function != null && close(tokens, at + 1) < tokens.size()) {
@@ -144,11 +145,11 @@ final class InlineCalls {
     }
 
     private static SqlStatement expand(SqlStatement statement, int name, InlineFunction function) {
-        List<SqlToken> tokens = statement.tokens();
-        List<SqlToken> inside = tokens.subList(name + 2, close(tokens, name + 1));
-        List<List<SqlToken>> arguments = split(inside, false);
+        List<Token> tokens = statement.tokens();
+        List<Token> inside = tokens.subList(name + 2, close(tokens, name + 1));
+        List<List<Token>> arguments = split(inside, false);
         int count = function.parameters().size();
-        if (arguments.size() != count || arguments.contains(List.<SqlToken>of())) {
+        if (arguments.size() != count || arguments.contains(List.<Token>of())) {
             throw SqlError.in(
                     statement,
                     tokens.get(name),
@@ -159,7 +160,7 @@ final class InlineCalls {
                 .mapToObj(i -> cast(
                         text(statement, arguments.get(i)), function.parameters().get(i)))
                 .toList());
-        Map<SqlToken, String> blanks = new HashMap<>();
+        Map<Token, String> blanks = new HashMap<>();
         Stream.concat(Stream.of(tokens.get(name)), inside.stream())
                 .forEach(token -> blanks.put(token, token.text().replaceAll("[^\n]", " ")));
         return statement.with(blanks).withInserted(tokens.get(name + 1).end(), expression);

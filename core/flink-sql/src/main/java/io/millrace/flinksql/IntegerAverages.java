@@ -19,7 +19,7 @@ final class IntegerAverages {
     /** None if the statement has no query, or one that is only valid after {@link StatementText} has rewritten it. */
     public static Collection<SqlWarning> in(TableEnvironmentInternal environment, SqlStatement statement) {
         Optional<String> query =
-                statement.tokens().stream().anyMatch(token -> FUNCTIONS.stream().anyMatch(token::isWord))
+                statement.tokens().stream().anyMatch(token -> FUNCTIONS.stream().anyMatch(token::is))
                         ? StatementText.queryInPlace(statement)
                         : Optional.empty();
         return query.stream()

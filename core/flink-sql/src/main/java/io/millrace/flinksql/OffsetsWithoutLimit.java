@@ -1,7 +1,7 @@
 package io.millrace.flinksql;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,13 +14,13 @@ final class OffsetsWithoutLimit {
     private OffsetsWithoutLimit() {}
 
     static SqlStatement limited(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         SqlStatement result = statement;
         for (int at = tokens.size() - 2; at >= 2; at--) {
-            if (tokens.get(at).isWord("OFFSET")
+            if (tokens.get(at).is("OFFSET")
                     && tokens.get(at + 1).text().matches("0*[1-9]\\d*")
-                    && !tokens.get(at - 2).isWord("LIMIT")) {
-                int end = at + 2 < tokens.size() && Stream.of("ROW", "ROWS").anyMatch(tokens.get(at + 2)::isWord)
+                    && !tokens.get(at - 2).is("LIMIT")) {
+                int end = at + 2 < tokens.size() && Stream.of("ROW", "ROWS").anyMatch(tokens.get(at + 2)::is)
                         ? at + 3
                         : at + 2;
                 if (end == tokens.size() ? statement.kind() == StatementKind.CREATE_VIEW : endsTable(tokens, end)) {
@@ -32,16 +32,16 @@ final class OffsetsWithoutLimit {
     }
 
     /** Whether a token closes the first derived table of a FROM clause, or the query of a WITH clause or a view. */
-    private static boolean endsTable(List<SqlToken> tokens, int closing) {
-        if (!tokens.get(closing).isSymbol(")")) {
+    private static boolean endsTable(List<Token> tokens, int closing) {
+        if (!tokens.get(closing).is(")")) {
             return false;
         }
         int at = closing - 1;
-        for (int depth = 1; at > 0 && (depth > 0 || tokens.get(at).isSymbol("(")); at--) {
-            depth += tokens.get(at).isSymbol(")") ? 1 : tokens.get(at).isSymbol("(") ? -1 : 0;
+        for (int depth = 1; at > 0 && (depth > 0 || tokens.get(at).is("(")); at--) {
+            depth += tokens.get(at).is(")") ? 1 : tokens.get(at).is("(") ? -1 : 0;
         }
-        return tokens.get(at).isWord("FROM")
-                || tokens.get(at).isWord("AS")
-                || (at > 0 && tokens.get(at - 1).isWord("FROM"));
+        return tokens.get(at).is("FROM")
+                || tokens.get(at).is("AS")
+                || (at > 0 && tokens.get(at - 1).is("FROM"));
     }
 }

@@ -1,14 +1,14 @@
 package io.millrace.flinksql;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.CommonTable;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementEdits;
 import java.util.List;
 
 /** In {@code DEFINE}, Flink's validator reads {@code PREV(x, n)} as {@code LAST(x, n)} unless {@code x} names the variable being defined. This writes it in full, as {@code PREV(LAST(x), n)}. */
 final class PrevSyntax {
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
     private final StatementEdits edits;
 
     private PrevSyntax(SqlStatement statement) {
@@ -38,7 +38,7 @@ final class PrevSyntax {
         boolean isInDefine = false;
         for (int at = from; at < end && end < tokens.size(); at++) {
 
-            isInDefine |= tokens.get(at).isWord("DEFINE");
+            isInDefine |= tokens.get(at).is("DEFINE");
             if (isCall(at, "PREV")) {
                 int argumentEnd = endOfArgument(at + 2);
                 if (isInDefine && !hasNavigation(at + 2, argumentEnd)) {
@@ -51,8 +51,8 @@ final class PrevSyntax {
 
     private int endOfArgument(int from) {
         int at = from;
-        while (!tokens.get(at).isSymbol(",") && !tokens.get(at).isSymbol(")")) {
-            at = 1 + (tokens.get(at).isSymbol("(") ? CommonTable.closing(tokens, at + 1) : at);
+        while (!tokens.get(at).is(",") && !tokens.get(at).is(")")) {
+            at = 1 + (tokens.get(at).is("(") ? CommonTable.closing(tokens, at + 1) : at);
         }
         return at;
     }
@@ -68,7 +68,7 @@ final class PrevSyntax {
 
     private boolean isCall(int at, String name) {
         return at + 1 < tokens.size()
-                && tokens.get(at).isWord(name)
-                && tokens.get(at + 1).isSymbol("(");
+                && tokens.get(at).is(name)
+                && tokens.get(at + 1).is("(");
     }
 }

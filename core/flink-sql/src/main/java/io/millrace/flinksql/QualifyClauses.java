@@ -1,8 +1,9 @@
 package io.millrace.flinksql;
 
 import io.millrace.flinksql.QueryBlocks.Block;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlLexer;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,7 +35,7 @@ final class QualifyClauses {
     private static final Set<String> LIMITS = Set.of("LIMIT", "OFFSET", "FETCH");
 
     private final String text;
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
     private final QueryBlocks blocks;
 
     /** Token offsets; {@code to} is exclusive. */
@@ -91,7 +92,7 @@ final class QualifyClauses {
         Map<String, Range> columns = new LinkedHashMap<>();
         List<String> selected = new ArrayList<>();
         for (Item item : items(block)) {
-            selected.add(add(columns, item.name(), item.expression()) + " AS " + SqlToken.quoted(item.name()));
+            selected.add(add(columns, item.name(), item.expression()) + " AS " + SqlDialect.FLINK.quoted(item.name()));
         }
         String where = add(columns, CONDITION, condition(block));
         StringBuilder order = new StringBuilder();
@@ -103,11 +104,12 @@ final class QualifyClauses {
             }
         }
         List<String> inner = new ArrayList<>();
-        columns.forEach((name, expression) -> inner.add("(" + text(expression) + ") AS " + SqlToken.quoted(name)));
+        columns.forEach(
+                (name, expression) -> inner.add("(" + text(expression) + ") AS " + SqlDialect.FLINK.quoted(name)));
         int afterSelect = tokens.get(block.select()).end();
-        SqlToken next = tokens.get(afterHints(block));
+        Token next = tokens.get(afterHints(block));
         String hints = text.substring(afterSelect, next.start()); // they name the tables, which move into the subquery
-        return text.substring(0, afterSelect) + (next.isWord("DISTINCT") ? " DISTINCT " : " ")
+        return text.substring(0, afterSelect) + (next.is("DISTINCT") ? " DISTINCT " : " ")
                 + String.join(", ", selected)
                 + " FROM (SELECT" + hints + String.join(", ", inner) + " "
                 + text(new Range(block.from("FROM"), block.from("QUALIFY")))
@@ -120,14 +122,14 @@ final class QualifyClauses {
         while (columns.putIfAbsent(unique, expression) != null) {
             unique += "0";
         }
-        return TABLE + "." + SqlToken.quoted(unique);
+        return TABLE + "." + SqlDialect.FLINK.quoted(unique);
     }
 
     /** A selected column is reused, because {@code SELECT DISTINCT} can only be sorted by those. */
     private String sortColumn(Map<String, Range> columns, Range key) {
         for (Map.Entry<String, Range> column : columns.entrySet()) {
             if (text(column.getValue()).equals(text(key))) {
-                return TABLE + "." + SqlToken.quoted(column.getKey());
+                return TABLE + "." + SqlDialect.FLINK.quoted(column.getKey());
             }
         }
         return add(columns, "SortKey", key);
@@ -136,7 +138,7 @@ final class QualifyClauses {
     private boolean namesTable(Block block, int token) {
         return block.aliases().contains(tokens.get(token).value())
                 && token + 1 < tokens.size()
-                && tokens.get(token + 1).isSymbol(".");
+                && tokens.get(token + 1).is(".");
     }
 
     private Range condition(Block block) {
@@ -156,14 +158,14 @@ final class QualifyClauses {
 
     private int firstItem(Block block) {
         int token = afterHints(block);
-        return tokens.get(token).isWord("DISTINCT") || tokens.get(token).isWord("ALL") ? token + 1 : token;
+        return tokens.get(token).is("DISTINCT") || tokens.get(token).is("ALL") ? token + 1 : token;
     }
 
     private List<Item> items(Block block) {
         List<Item> items = new ArrayList<>();
         for (Range item : split(firstItem(block), block.from("FROM"))) {
             boolean hasAlias =
-                    item.to() - item.from() > 2 && tokens.get(item.to() - 2).isWord("AS");
+                    item.to() - item.from() > 2 && tokens.get(item.to() - 2).is("AS");
             String name = hasAlias || isColumn(item) ? tokens.get(item.to() - 1).value() : "EXPR$" + items.size();
             items.add(new Item(hasAlias ? new Range(item.from(), item.to() - 2) : item, name));
         }
@@ -172,7 +174,7 @@ final class QualifyClauses {
 
     /** The expressions of the {@code ORDER BY} that follows a query, without their directions. */
     private List<Range> sortKeys(Block block) {
-        if (block.end() == tokens.size() || !tokens.get(block.end()).isWord("ORDER")) {
+        if (block.end() == tokens.size() || !tokens.get(block.end()).is("ORDER")) {
             return List.of();
         }
         int depth = blocks.depth(block.select());
@@ -198,12 +200,12 @@ final class QualifyClauses {
         int start = from;
         int depth = 0;
         for (int i = from; i < to; i++) {
-            SqlToken token = tokens.get(i);
-            if (token.isSymbol("(") || token.isSymbol("[")) {
+            Token token = tokens.get(i);
+            if (token.is("(") || token.is("[")) {
                 depth++;
-            } else if (token.isSymbol(")") || token.isSymbol("]")) {
+            } else if (token.is(")") || token.is("]")) {
                 depth--;
-            } else if (depth == 0 && token.isSymbol(",")) {
+            } else if (depth == 0 && token.is(",")) {
                 parts.add(new Range(start, i));
                 start = i + 1;
             }
@@ -214,7 +216,7 @@ final class QualifyClauses {
 
     private boolean isColumn(Range range) {
         return tokens.subList(range.from(), range.to()).stream()
-                .allMatch(token -> token.kind() == SqlToken.Kind.QUOTED_IDENTIFIER || token.isSymbol("."));
+                .allMatch(token -> token.kind() == Token.Kind.QUOTED_IDENTIFIER || token.is("."));
     }
 
     /** Without parentheses, which Flink writes or omits by precedence. */

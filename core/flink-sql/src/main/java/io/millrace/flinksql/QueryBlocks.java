@@ -1,6 +1,6 @@
 package io.millrace.flinksql;
 
-import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,7 +42,7 @@ final class QueryBlocks {
         }
     }
 
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
     /** By token, how many brackets are open around it. */
     private final int[] depths;
 
@@ -50,18 +50,18 @@ final class QueryBlocks {
     /** By token, the innermost query that it is in. */
     private final @Nullable Block[] owners;
 
-    QueryBlocks(List<SqlToken> tokens) {
+    QueryBlocks(List<Token> tokens) {
         this.tokens = tokens;
         this.depths = new int[tokens.size()];
         this.owners = new Block[tokens.size()];
         int depth = 0;
         for (int i = 0; i < depths.length; i++) {
-            depth -= tokens.get(i).isSymbol(")") ? 1 : 0;
+            depth -= tokens.get(i).is(")") ? 1 : 0;
             depths[i] = depth;
-            depth += tokens.get(i).isSymbol("(") ? 1 : 0;
+            depth += tokens.get(i).is("(") ? 1 : 0;
         }
         for (int i = 0; i < depths.length; i++) {
-            if (tokens.get(i).isWord("SELECT")) {
+            if (tokens.get(i).is("SELECT")) {
                 add(i);
             }
         }
@@ -75,7 +75,7 @@ final class QueryBlocks {
             String word = tokens.get(end).text().toUpperCase(Locale.ROOT);
             boolean isClause = depths[end] == depths[select]
                     && CLAUSES.contains(word)
-                    && !tokens.get(end - 1).isWord("DISTINCT"); // IS DISTINCT FROM
+                    && !tokens.get(end - 1).is("DISTINCT"); // IS DISTINCT FROM
             if (isClause) {
                 clauses.putIfAbsent(word, end);
             }
@@ -94,8 +94,8 @@ final class QueryBlocks {
             if (block != null
                     && i > block.from("FROM")
                     && i < block.from("WHERE", "GROUP", "HAVING", "WINDOW", "QUALIFY")
-                    && tokens.get(i).isWord("AS")
-                    && tokens.get(i + 1).kind() == SqlToken.Kind.QUOTED_IDENTIFIER) {
+                    && tokens.get(i).is("AS")
+                    && tokens.get(i + 1).kind() == Token.Kind.QUOTED_IDENTIFIER) {
                 block.aliases.add(tokens.get(i + 1).value());
             }
         }
@@ -103,7 +103,7 @@ final class QueryBlocks {
 
     private boolean isEnd(int select, int token) {
         return depths[token] == depths[select]
-                && tokens.get(token).kind() == SqlToken.Kind.WORD
+                && tokens.get(token).kind() == Token.Kind.WORD
                 && ENDS.contains(tokens.get(token).text().toUpperCase(Locale.ROOT));
     }
 
@@ -139,10 +139,10 @@ final class QueryBlocks {
     }
 
     private boolean isTable(int token) {
-        return tokens.get(token).kind() == SqlToken.Kind.QUOTED_IDENTIFIER
+        return tokens.get(token).kind() == Token.Kind.QUOTED_IDENTIFIER
                 && token + 1 < depths.length
-                && tokens.get(token + 1).isSymbol(".")
-                && !tokens.get(token - 1).isSymbol(".");
+                && tokens.get(token + 1).is(".")
+                && !tokens.get(token - 1).is(".");
     }
 
     /** Whether a token in a query within this one names a table of this one. */

@@ -1,7 +1,7 @@
 package io.millrace.flinksql;
 
 import io.millrace.plan.spec.RecursionFunction;
-import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.SqlDialect;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
@@ -41,7 +41,7 @@ final class RecursionModule implements Module {
                     case ALL, DISTINCT -> new RecursionSignatures.BothTerms(part);
                     case ROWS, WORKING -> new RecursionSignatures.Rows(part, DataTypes.of(columns));
                 });
-        return SqlToken.quoted(name);
+        return SqlDialect.FLINK.quoted(name);
     }
 
     @Override

@@ -1,11 +1,12 @@
 package io.millrace.flinksql;
 
 import io.millrace.plan.spec.RecursionFunction;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.text.CommonTable;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementEdits;
 import io.millrace.planner.text.StatementNames;
 import java.util.List;
@@ -46,10 +47,10 @@ final class RecursiveSyntax {
     private final RecursionModule module;
     private final Function<SqlStatement, RowType> typeOf;
     private final SqlStatement statement;
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
     private final List<CommonTable> all;
     private final CommonTable table;
-    private final SqlToken name;
+    private final Token name;
 
     /** The first token after a {@code WITH} clause that both terms share. */
     private final int start;
@@ -82,7 +83,7 @@ final class RecursiveSyntax {
     /** @param typeOf validates a query, and reports its errors */
     public static SqlStatement rewrite(
             RecursionModule module, Function<SqlStatement, RowType> typeOf, SqlStatement statement) {
-        if (statement.tokens().stream().noneMatch(token -> token.isWord("RECURSIVE"))) {
+        if (statement.tokens().stream().noneMatch(token -> token.is("RECURSIVE"))) {
             return statement;
         } else if (!statement.members().isEmpty()) {
             return statement.withMembers(statement.members().stream()
@@ -119,12 +120,11 @@ final class RecursiveSyntax {
         RowType type = columnTypes();
         String columns = quoted(type);
         String both = declare(
-                tokens.get(union + 1).isWord("ALL") ? RecursionFunction.Role.ALL : RecursionFunction.Role.DISTINCT,
-                type);
+                tokens.get(union + 1).is("ALL") ? RecursionFunction.Role.ALL : RecursionFunction.Role.DISTINCT, type);
         String casts = type.getFields().stream()
                 .map(field -> "CAST(%1$s AS %2$s) AS %1$s"
                         .formatted(
-                                SqlToken.quoted(field.getName()),
+                                SqlDialect.FLINK.quoted(field.getName()),
                                 field.getType().asSerializableString()))
                 .collect(Collectors.joining(", ", "SELECT ", " FROM ("));
         StatementEdits edits = new StatementEdits(statement);
@@ -164,21 +164,21 @@ final class RecursiveSyntax {
         int from = start;
         for (int at = start;
                 at <= table.close();
-                at = tokens.get(at).isSymbol("(") ? CommonTable.closing(tokens, at + 1) + 1 : at + 1) {
-            SqlToken token = tokens.get(at);
-            if (Stream.of("ORDER", "LIMIT", "OFFSET", "FETCH").anyMatch(token::isWord)) {
+                at = tokens.get(at).is("(") ? CommonTable.closing(tokens, at + 1) + 1 : at + 1) {
+            Token token = tokens.get(at);
+            if (Stream.of("ORDER", "LIMIT", "OFFSET", "FETCH").anyMatch(token::is)) {
                 throw SqlError.in(
                         statement,
                         token,
                         "A recursive table cannot be ordered or limited",
                         "End the recursion with a condition in WHERE, and order or limit the query that reads it.");
             } else if (at == table.close()
-                    || Stream.of("UNION", "EXCEPT", "MINUS").anyMatch(token::isWord)) {
+                    || Stream.of("UNION", "EXCEPT", "MINUS").anyMatch(token::is)) {
                 addTerm(from, at);
                 from = at
                         + (at < table.close()
-                                        && (tokens.get(at + 1).isWord("ALL")
-                                                || tokens.get(at + 1).isWord("DISTINCT"))
+                                        && (tokens.get(at + 1).is("ALL")
+                                                || tokens.get(at + 1).is("DISTINCT"))
                                 ? 2
                                 : 1);
             }
@@ -187,24 +187,23 @@ final class RecursiveSyntax {
 
     private void addTerm(int from, int to) {
         List<StatementNames.Mention> uses = references(from, to);
-        int operator =
-                tokens.get(from - 1).isWord("ALL") || tokens.get(from - 1).isWord("DISTINCT") ? from - 2 : from - 1;
+        int operator = tokens.get(from - 1).is("ALL") || tokens.get(from - 1).is("DISTINCT") ? from - 2 : from - 1;
         if (uses.size() > 1) {
             throw uses.get(1)
                     .error(
                             "Recursive table '" + name.value() + "' is read twice in one query",
                             "Join it with the table that it is built from. Each iteration sees only the rows of the one before.");
         } else if (next == 0 && !uses.isEmpty()) {
-            if (from == start || !tokens.get(operator).isWord("UNION")) {
+            if (from == start || !tokens.get(operator).is("UNION")) {
                 throw uses.get(0)
                         .error("Recursive table '" + name.value() + "' has no first rows before a UNION", FORM);
             }
             union = operator;
             next = from;
         } else if (next > 0
-                && !(tokens.get(operator).isWord("UNION")
-                        && tokens.get(operator + 1).isWord("ALL")
-                                == tokens.get(union + 1).isWord("ALL"))) {
+                && !(tokens.get(operator).is("UNION")
+                        && tokens.get(operator + 1).is("ALL")
+                                == tokens.get(union + 1).is("ALL"))) {
             throw SqlError.in(
                     statement,
                     tokens.get(operator),
@@ -216,10 +215,10 @@ final class RecursiveSyntax {
     /** The narrowest types that hold the first rows and whatever the recursive term makes of such rows. */
     private RowType columnTypes() {
         RowType first = typeOf.apply(query(start, union, "("));
-        List<SqlToken> declared = table.columns(tokens);
+        List<Token> declared = table.columns(tokens);
         String[] names = (declared.isEmpty()
                         ? first.getFieldNames().stream()
-                        : declared.stream().map(SqlToken::value))
+                        : declared.stream().map(Token::value))
                 .toArray(String[]::new);
         requireColumns(names.length, first, start);
         if (Stream.of(names).distinct().count() < names.length) {

@@ -9,11 +9,11 @@ import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.planner.NativePlanner;
 import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.logical.Rewrites;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.QueryText;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -75,12 +75,12 @@ final class RefusalPlaces {
     private record FlinkPlace(SqlStatement statement, int start, int end) implements Place {
         @Override
         public SqlError error(PlanningException cause) {
-            List<SqlToken> inside = outermostFirst(matching(statement.tokens(), token -> distance(token) == 0));
-            SqlToken shown = inside.stream()
-                    .filter(token -> token.isIdentifier() && cause.column().equals(Optional.of(token.value())))
+            List<Token> inside = outermostFirst(matching(statement.tokens(), token -> distance(token) == 0));
+            Token shown = inside.stream()
+                    .filter(token -> token.isLabel() && cause.column().equals(Optional.of(token.value())))
                     .findFirst()
                     .or(() -> concat(inside, statement.tokens()).stream()
-                            .filter(token -> cause.clause().keywords().stream().anyMatch(token::isWord))
+                            .filter(token -> cause.clause().keywords().stream().anyMatch(token::is))
                             .min(Comparator.comparingInt(this::distance)))
                     .orElse(concat(inside, statement.tokens()).get(0));
             return new SqlError(
@@ -92,15 +92,15 @@ final class RefusalPlaces {
                     cause);
         }
 
-        private int distance(SqlToken token) {
+        private int distance(Token token) {
             return Math.max(0, Math.max(start - token.start(), token.start() - end));
         }
 
-        private static List<SqlToken> outermostFirst(List<SqlToken> tokens) {
-            Map<Integer, List<SqlToken>> byDepth = new TreeMap<>();
+        private static List<Token> outermostFirst(List<Token> tokens) {
+            Map<Integer, List<Token>> byDepth = new TreeMap<>();
             int depth = 0;
-            for (SqlToken token : tokens) {
-                depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+            for (Token token : tokens) {
+                depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
                 byDepth.computeIfAbsent(depth, key -> new ArrayList<>()).add(token);
             }
             return byDepth.values().stream().flatMap(List::stream).toList();

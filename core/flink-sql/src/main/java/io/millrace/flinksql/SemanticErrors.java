@@ -3,8 +3,8 @@ package io.millrace.flinksql;
 import io.millrace.data.NearestName;
 import io.millrace.planner.errors.ErrorTranslation;
 import io.millrace.planner.errors.Names;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.List;
 import java.util.Locale;
@@ -169,23 +169,22 @@ final class SemanticErrors {
     }
 
     private boolean isAlias(String name) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         return IntStream.range(1, tokens.size() - 1)
                 .anyMatch(at -> isAfterAs(at, name)
-                        && (tokens.get(at + 1).isSymbol(",")
-                                || tokens.get(at + 1).isWord("FROM")));
+                        && (tokens.get(at + 1).is(",") || tokens.get(at + 1).is("FROM")));
     }
 
     private boolean isCastTo(String name) {
-        List<SqlToken> tokens = statement.tokens();
-        return tokens.stream().anyMatch(token -> token.isWord("CAST") || token.isWord("TRY_CAST"))
+        List<Token> tokens = statement.tokens();
+        return tokens.stream().anyMatch(token -> token.is("CAST") || token.is("TRY_CAST"))
                 && IntStream.range(1, tokens.size() - 1)
                         .anyMatch(
-                                at -> isAfterAs(at, name) && tokens.get(at + 1).isSymbol(")"));
+                                at -> isAfterAs(at, name) && tokens.get(at + 1).is(")"));
     }
 
     private boolean isAfterAs(int at, String name) {
-        return statement.tokens().get(at - 1).isWord("AS")
+        return statement.tokens().get(at - 1).is("AS")
                 && statement.tokens().get(at).value().equals(name);
     }
 
@@ -220,12 +219,10 @@ final class SemanticErrors {
     /** The names that stand before a dot in the statement: aliases and tables, other than the wrong one. */
     private Set<String> qualifiers(String wrong) {
         Set<String> names = new TreeSet<>();
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         for (int i = 0; i + 1 < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
-            if (token.isIdentifier()
-                    && tokens.get(i + 1).isSymbol(".")
-                    && !token.value().equals(wrong)) {
+            Token token = tokens.get(i);
+            if (token.isLabel() && tokens.get(i + 1).is(".") && !token.value().equals(wrong)) {
                 names.add(token.value());
             }
         }

@@ -1,11 +1,11 @@
 package io.millrace.flinksql;
 
 import io.millrace.planner.logical.Rewrites;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SourceText;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlLexer;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.List;
 import java.util.Optional;
@@ -30,9 +30,9 @@ final class StatementText {
     }
 
     private static String rewritten(TableEnvironmentInternal environment, SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         int from = startOfQuery(statement);
-        boolean hasQualify = tokens.stream().anyMatch(token -> token.isWord("QUALIFY"));
+        boolean hasQualify = tokens.stream().anyMatch(token -> token.is("QUALIFY"));
         if (from < 0) {
             return statement.text();
         }
@@ -72,11 +72,11 @@ final class StatementText {
      */
     private static Optional<SqlStatement> withComparableDates(
             TableEnvironmentInternal environment, SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         StringBuilder text = new StringBuilder(statement.text());
         for (int i = tokens.size() - 1; i > 0; i--) {
-            SqlToken token = tokens.get(i);
-            if (token.isWord("CURRENT_DATE") && isCompared(tokens, i)) {
+            Token token = tokens.get(i);
+            if (token.is("CURRENT_DATE") && isCompared(tokens, i)) {
                 int start = token.start() - statement.start();
                 text.replace(start, start + token.text().length(), "CAST(CURRENT_DATE AS TIMESTAMP(3))");
             }
@@ -90,17 +90,17 @@ final class StatementText {
     }
 
     /** Whether a token begins one side of a comparison; {@code - INTERVAL '1' DAY} may follow it. */
-    private static boolean isCompared(List<SqlToken> tokens, int at) {
-        int next = at + 2 < tokens.size() && tokens.get(at + 2).isWord("INTERVAL") ? at + 5 : at + 1;
-        SqlToken before = tokens.get(at - (tokens.get(at - 1).isSymbol("(") && at > 1 ? 2 : 1));
+    private static boolean isCompared(List<Token> tokens, int at) {
+        int next = at + 2 < tokens.size() && tokens.get(at + 2).is("INTERVAL") ? at + 5 : at + 1;
+        Token before = tokens.get(at - (tokens.get(at - 1).is("(") && at > 1 ? 2 : 1));
         return isComparison(before)
-                || before.isWord("BETWEEN")
-                || before.isWord("AND")
+                || before.is("BETWEEN")
+                || before.is("AND")
                 || (next < tokens.size() && isComparison(tokens.get(next)));
     }
 
-    private static boolean isComparison(SqlToken token) {
-        return token.isSymbol("<") || token.isSymbol(">") || token.isSymbol("=");
+    private static boolean isComparison(Token token) {
+        return token.is("<") || token.is(">") || token.is("=");
     }
 
     private static boolean isValid(TableEnvironmentInternal environment, SqlStatement statement) {
@@ -136,8 +136,8 @@ final class StatementText {
     private static String readable(SqlStatement statement, int from, int end) {
         StringBuilder query = new StringBuilder();
         int start = statement.tokens().get(from).start();
-        for (SqlToken token : statement.tokens()) {
-            if (token.start() >= start && token.isWord("HAVING")) {
+        for (Token token : statement.tokens()) {
+            if (token.start() >= start && token.is("HAVING")) {
                 query.append(text(statement, start, token.end())).append(" TRUE AND");
                 start = token.end();
             }
@@ -146,7 +146,7 @@ final class StatementText {
     }
 
     private static int startOfQuery(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         int from = 0;
         boolean isDefinition =
                 statement.kind() == StatementKind.CREATE_TABLE_AS || statement.kind() == StatementKind.CREATE_VIEW;
@@ -156,37 +156,37 @@ final class StatementText {
         while (from < tokens.size() && !isQuery(tokens.get(from))) {
             from++;
         }
-        while (from > 0 && from < tokens.size() && tokens.get(from - 1).isSymbol("(")) {
+        while (from > 0 && from < tokens.size() && tokens.get(from - 1).is("(")) {
             from--;
         }
         return from < tokens.size() ? from : -1;
     }
 
-    private static boolean isBeforeQuery(List<SqlToken> tokens, int at) {
+    private static boolean isBeforeQuery(List<Token> tokens, int at) {
         int next = at + 1;
-        while (next < tokens.size() && tokens.get(next).isSymbol("(")) {
+        while (next < tokens.size() && tokens.get(next).is("(")) {
             next++;
         }
-        return tokens.get(at).isWord("AS") && next < tokens.size() && isQuery(tokens.get(next));
+        return tokens.get(at).is("AS") && next < tokens.size() && isQuery(tokens.get(next));
     }
 
-    private static boolean isQuery(SqlToken token) {
-        return token.isWord("SELECT") || token.isWord("WITH");
+    private static boolean isQuery(Token token) {
+        return token.is("SELECT") || token.is("WITH");
     }
 
     /** The offset of its end, without {@code ON CONFLICT}, which is not part of the query. */
-    private static int endOfQuery(List<SqlToken> tokens) {
+    private static int endOfQuery(List<Token> tokens) {
         for (int i = 1; i + 1 < tokens.size(); i++) {
-            if (tokens.get(i).isWord("ON") && tokens.get(i + 1).isWord("CONFLICT")) {
+            if (tokens.get(i).is("ON") && tokens.get(i + 1).is("CONFLICT")) {
                 return tokens.get(i - 1).end();
             }
         }
         return tokens.get(tokens.size() - 1).end();
     }
 
-    private static boolean hasSubqueryAndGroups(List<SqlToken> tokens) {
-        long queries = tokens.stream().filter(token -> token.isWord("SELECT")).count();
-        return queries > 1 && tokens.stream().anyMatch(token -> token.isWord("GROUP"));
+    private static boolean hasSubqueryAndGroups(List<Token> tokens) {
+        long queries = tokens.stream().filter(token -> token.is("SELECT")).count();
+        return queries > 1 && tokens.stream().anyMatch(token -> token.is("GROUP"));
     }
 
     /** The query as Flink keeps it for a view: every name with where it belongs. */
@@ -216,16 +216,16 @@ final class StatementText {
             return SqlError.in(
                     statement,
                     statement.tokens().stream()
-                            .filter(token -> token.isWord("GROUP"))
+                            .filter(token -> token.is("GROUP"))
                             .findFirst()
                             .orElseThrow(),
                     "A subquery refers to a column that is not in GROUP BY",
                     "Write the subquery exactly as in GROUP BY, or add its outer columns there.");
         }
         String column = expression.substring(expression.lastIndexOf('.') + 1).replace("`", "");
-        SqlToken place = null;
-        for (SqlToken token : statement.tokens()) {
-            boolean isColumn = token.isIdentifier() && token.value().equalsIgnoreCase(column);
+        Token place = null;
+        for (Token token : statement.tokens()) {
+            boolean isColumn = token.isLabel() && token.value().equalsIgnoreCase(column);
             place = isColumn || place == null ? token : place;
         }
         return SqlError.in(

@@ -1,8 +1,8 @@
 package io.millrace.flinksql;
 
 import io.millrace.flinksql.QueryBlocks.Block;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlLexer;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,7 +82,7 @@ final class SubqueriesOfGroups {
     static final String ROWS = "rows of ";
 
     private final String text;
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
     private final QueryBlocks blocks;
 
     private SubqueriesOfGroups(String text) throws SqlLexer.UnclosedException {
@@ -154,12 +154,12 @@ final class SubqueriesOfGroups {
         if (!hasQuery(key[0], key[1])) {
             return;
         }
-        SqlToken first = tokens.get(key[0]);
-        int open = key[0] + (first.isWord("GROUPING") ? 2 : first.isWord("ROLLUP") || first.isWord("CUBE") ? 1 : 0);
-        boolean isList = tokens.get(open).isSymbol("(")
+        Token first = tokens.get(key[0]);
+        int open = key[0] + (first.is("GROUPING") ? 2 : first.is("ROLLUP") || first.is("CUBE") ? 1 : 0);
+        boolean isList = tokens.get(open).is("(")
                 && blocks.behindBrackets(open) == key[1]
-                && !tokens.get(open + 1).isWord("SELECT")
-                && !tokens.get(open + 1).isWord("WITH");
+                && !tokens.get(open + 1).is("SELECT")
+                && !tokens.get(open + 1).is("WITH");
         if (isList) {
             listed(open + 1, key[1] - 1).forEach(inner -> addKeysWithQuery(inner, keys));
         } else {
@@ -185,7 +185,7 @@ final class SubqueriesOfGroups {
     /** The end of the {@code ORDER BY} behind a query, which may say what has no place elsewhere. */
     private int endOfOrder(Block block) {
         int end = block.end();
-        boolean isOrdered = end < tokens.size() && tokens.get(end).isWord("ORDER");
+        boolean isOrdered = end < tokens.size() && tokens.get(end).is("ORDER");
         while (isOrdered && end < tokens.size() && blocks.depth(end) >= blocks.depth(block.select())) {
             end++;
         }
@@ -195,26 +195,26 @@ final class SubqueriesOfGroups {
     // ---- parts of expressions: each is given by the token behind it
 
     private boolean isCall(int token) {
-        SqlToken name = tokens.get(token);
+        Token name = tokens.get(token);
         return token + 1 < tokens.size()
-                && tokens.get(token + 1).isSymbol("(")
-                && name.isIdentifier()
-                && !(name.kind() == SqlToken.Kind.WORD && KEYWORDS.contains(upper(name)));
+                && tokens.get(token + 1).is("(")
+                && name.isLabel()
+                && !(name.kind() == Token.Kind.WORD && KEYWORDS.contains(upper(name)));
     }
 
     private boolean isAggregate(int token) {
         return isCall(token) && AGGREGATES.contains(upper(tokens.get(token)));
     }
 
-    private static String upper(SqlToken token) {
+    private static String upper(Token token) {
         return token.text().toUpperCase(Locale.ROOT);
     }
 
     private int endOfCall(int name) {
         int end = blocks.behindBrackets(name + 1);
         while (end < tokens.size() && SUFFIXES.contains(upper(tokens.get(end)))) {
-            boolean hasBrackets = end + 1 < tokens.size() && tokens.get(end + 1).isSymbol("(");
-            boolean hasName = tokens.get(end).isWord("OVER") && !hasBrackets;
+            boolean hasBrackets = end + 1 < tokens.size() && tokens.get(end + 1).is("(");
+            boolean hasName = tokens.get(end).is("OVER") && !hasBrackets;
             end = hasBrackets ? blocks.behindBrackets(end + 1) : end + (hasName ? 2 : 1);
         }
         return end;
@@ -224,15 +224,15 @@ final class SubqueriesOfGroups {
     private int endOfPath(int token) {
         int end = token + 1;
         while (end + 1 < tokens.size()
-                && tokens.get(end).isSymbol(".")
-                && tokens.get(end + 1).isIdentifier()) {
+                && tokens.get(end).is(".")
+                && tokens.get(end + 1).isLabel()) {
             end += 2;
         }
         return end;
     }
 
     private boolean hasQuery(int from, int to) {
-        return tokens.subList(from, to).stream().anyMatch(token -> token.isWord("SELECT"));
+        return tokens.subList(from, to).stream().anyMatch(token -> token.is("SELECT"));
     }
 
     private String text(int from, int to) {
@@ -245,7 +245,7 @@ final class SubqueriesOfGroups {
         List<int[]> items = new ArrayList<>();
         int start = from;
         for (int i = from; i <= to; i++) {
-            if (i == to || (tokens.get(i).isSymbol(",") && blocks.depth(i) == blocks.depth(from))) {
+            if (i == to || (tokens.get(i).is(",") && blocks.depth(i) == blocks.depth(from))) {
                 items.add(new int[] {start, i});
                 start = i + 1;
             }
@@ -263,15 +263,15 @@ final class SubqueriesOfGroups {
     /** From {@code SELECT} to before {@code FROM}, with other expressions under the same names. */
     private String selectList(Block block, BiFunction<Integer, Integer, String> expression) {
         int first = block.select() + 1;
-        while (tokens.get(first).isWord("DISTINCT") || tokens.get(first).isWord("ALL")) {
+        while (tokens.get(first).is("DISTINCT") || tokens.get(first).is("ALL")) {
             first++;
         }
         List<String> items = new ArrayList<>();
         for (int[] item : listed(first, block.from("FROM"))) {
             int from = item[0];
             int to = item[1];
-            boolean isNamed = to - from > 2 && tokens.get(to - 2).isWord("AS");
-            boolean isColumn = tokens.get(from).kind() == SqlToken.Kind.QUOTED_IDENTIFIER && endOfPath(from) == to;
+            boolean isNamed = to - from > 2 && tokens.get(to - 2).is("AS");
+            boolean isColumn = tokens.get(from).kind() == Token.Kind.QUOTED_IDENTIFIER && endOfPath(from) == to;
             String name = isNamed || isColumn ? tokens.get(to - 1).text() : "`EXPR$" + items.size() + "`";
             items.add(expression.apply(from, isNamed ? to - 2 : to) + " AS " + name);
         }
@@ -307,8 +307,8 @@ final class SubqueriesOfGroups {
 
     /** Copies {@code AS DECIMAL(10, 2)} as a whole: it is no call. */
     private int endOfType(int token) {
-        boolean isType = tokens.get(token).isWord("AS") && tokens.get(token + 1).kind() == SqlToken.Kind.WORD;
-        boolean hasSize = isType && tokens.get(token + 2).isSymbol("(");
+        boolean isType = tokens.get(token).is("AS") && tokens.get(token + 1).kind() == Token.Kind.WORD;
+        boolean hasSize = isType && tokens.get(token + 2).is("(");
         return hasSize ? blocks.behindBrackets(token + 2) : token + 1;
     }
 
@@ -372,7 +372,7 @@ final class SubqueriesOfGroups {
                 end = endOfCall(end - 1);
                 return hasQuery(token, end) && !isAggregate(token) ? 0 : end;
             }
-            return end > token + 1 && tokens.get(token).isIdentifier() ? end : 0;
+            return end > token + 1 && tokens.get(token).isLabel() ? end : 0;
         }
 
         private boolean isKey(int token, int[] key) {

@@ -3,10 +3,10 @@ package io.millrace.flinksql;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.NearestName;
 import io.millrace.planner.errors.ErrorTranslation;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,11 +50,11 @@ final class SyntaxErrors {
         List<String> expected = expected(encountered.group(4));
         SqlPosition position = statement.position(line, column, line, column);
         // Calcite names the end of input, or several tokens at once; the word in the file says it better.
-        Optional<SqlToken> token = statement.tokens().stream()
+        Optional<Token> token = statement.tokens().stream()
                 .filter(t -> statement.position(t).offset() == position.offset())
                 .findFirst();
         if (encountered.group(1).startsWith("<EOF>") || token.isEmpty()) {
-            SqlToken last = statement.tokens().get(statement.tokens().size() - 1);
+            Token last = statement.tokens().get(statement.tokens().size() - 1);
             return ErrorTranslation.at(
                     statement,
                     last,
@@ -67,38 +67,36 @@ final class SyntaxErrors {
         if (encountered.group(1).contains(" ")
                 && expected.contains(token.get().text().toUpperCase(Locale.ROOT))
                 && at + 1 < statement.tokens().size()) {
-            SqlToken next = statement.tokens().get(at + 1);
+            Token next = statement.tokens().get(at + 1);
             return ErrorTranslation.at(statement, next, "'" + next.text() + "' is not expected here", null, failure);
         }
-        SqlToken found = token.get();
-        if ((found.isWord("CYCLE") || found.isWord("SEARCH"))
+        Token found = token.get();
+        if ((found.is("CYCLE") || found.is("SEARCH"))
                 && at > 0
-                && statement.tokens().get(at - 1).isSymbol(")")) {
+                && statement.tokens().get(at - 1).is(")")) {
             return ErrorTranslation.at(
                     statement,
                     found,
                     "CYCLE and SEARCH are not supported",
                     "Carry the path in an array, with ARRAY_APPEND and ARRAY_CONTAINS.",
                     failure);
-        } else if (found.isWord("UNNEST")) {
+        } else if (found.is("UNNEST")) {
             return ErrorTranslation.at(
                     statement,
                     found,
                     "UNNEST belongs in FROM",
                     "Write FROM t CROSS JOIN UNNEST(t.items) AS u (item).",
                     failure);
-        } else if (found.isWord("AT")
+        } else if (found.is("AT")
                 && at + 1 < statement.tokens().size()
-                && statement.tokens().get(at + 1).isWord("TIME")) {
+                && statement.tokens().get(at + 1).is("TIME")) {
             return ErrorTranslation.at(
                     statement,
                     found,
                     "AT TIME ZONE is not supported",
                     "Use CONVERT_TZ, or SET 'table.local-time-zone'.",
                     failure);
-        } else if (found.isWord("ON")
-                && at > 0
-                && statement.tokens().get(at - 1).isWord("DISTINCT")) {
+        } else if (found.is("ON") && at > 0 && statement.tokens().get(at - 1).is("DISTINCT")) {
             return ErrorTranslation.at(
                     statement,
                     found,
@@ -110,9 +108,9 @@ final class SyntaxErrors {
                 statement, found, "'" + found.text() + "' is not expected here", hint(found, expected), failure);
     }
 
-    private static @Nullable String hint(SqlToken found, List<String> expected) {
-        if (found.kind() != SqlToken.Kind.WORD
-                || !found.isIdentifier()
+    private static @Nullable String hint(Token found, List<String> expected) {
+        if (found.kind() != Token.Kind.WORD
+                || !found.isLabel()
                 || expected.contains(found.text().toUpperCase(Locale.ROOT))) {
             return list(expected);
         }

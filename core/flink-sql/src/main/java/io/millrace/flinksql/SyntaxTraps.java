@@ -1,7 +1,7 @@
 package io.millrace.flinksql;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.SqlWarning;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,18 +16,18 @@ final class SyntaxTraps {
     private SyntaxTraps() {}
 
     public static List<SqlWarning> in(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         List<SqlWarning> warnings = new ArrayList<>();
         for (int at = 0; at + 1 < tokens.size(); at++) {
-            SqlToken token = tokens.get(at);
-            SqlToken next = tokens.get(at + 1);
-            if (next.isSymbol("(") && TAKE_PATTERNS.stream().anyMatch(token::isWord)) {
+            Token token = tokens.get(at);
+            Token next = tokens.get(at + 1);
+            if (next.is("(") && TAKE_PATTERNS.stream().anyMatch(token::is)) {
                 secondArgument(tokens, at + 1)
                         .flatMap(pattern -> ofPattern(statement, pattern))
                         .ifPresent(warnings::add);
-            } else if ((token.isWord("DECIMAL") || token.isWord("NUMERIC"))
-                    && !next.isSymbol("(")
-                    && next.kind() != SqlToken.Kind.STRING) {
+            } else if ((token.is("DECIMAL") || token.is("NUMERIC"))
+                    && !next.is("(")
+                    && next.kind() != Token.Kind.STRING) {
                 warnings.add(new SqlWarning(
                         SqlWarning.Kind.DECIMAL_WITHOUT_SCALE,
                         statement.position(token),
@@ -39,20 +39,20 @@ final class SyntaxTraps {
     }
 
     /** Its first token, if that is a string. */
-    private static Optional<SqlToken> secondArgument(List<SqlToken> tokens, int open) {
+    private static Optional<Token> secondArgument(List<Token> tokens, int open) {
         int depth = 1;
         for (int at = open + 1; depth > 0 && at + 1 < tokens.size(); at++) {
-            SqlToken token = tokens.get(at);
-            depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
-            if (depth == 1 && token.isSymbol(",")) {
-                return Optional.of(tokens.get(at + 1)).filter(first -> first.kind() == SqlToken.Kind.STRING);
+            Token token = tokens.get(at);
+            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
+            if (depth == 1 && token.is(",")) {
+                return Optional.of(tokens.get(at + 1)).filter(first -> first.kind() == Token.Kind.STRING);
             }
         }
         return Optional.empty();
     }
 
     /** {@code YYYY} is meant where there is a week, and {@code DD} where there is no month. */
-    private static Optional<SqlWarning> ofPattern(SqlStatement statement, SqlToken pattern) {
+    private static Optional<SqlWarning> ofPattern(SqlStatement statement, Token pattern) {
         String letters = pattern.value().replaceAll("'[^']*'", "");
         List<String> meanings = new ArrayList<>();
         List<String> replacements = new ArrayList<>();

@@ -11,11 +11,11 @@ import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.planner.PlanningEnvironment;
 import io.millrace.planner.errors.ErrorTranslation;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.QueryText;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -110,11 +110,11 @@ final class ValidatorErrors implements ErrorTranslation.OfDialect {
         if (messages.stream().noneMatch(message -> ENFORCED_KEY.matcher(message).matches())) {
             return Optional.empty();
         }
-        List<SqlToken> tokens = statement.tokens();
-        SqlToken place = tokens.get(0);
+        List<Token> tokens = statement.tokens();
+        Token place = tokens.get(0);
         for (int i = 0; i < tokens.size(); i++) {
-            boolean isKey = tokens.get(i).isWord("UNIQUE")
-                    || (tokens.get(i).isWord("KEY") && tokens.get(i - 1).isWord("PRIMARY"));
+            boolean isKey = tokens.get(i).is("UNIQUE")
+                    || (tokens.get(i).is("KEY") && tokens.get(i - 1).is("PRIMARY"));
             if (isKey) {
                 place = tokens.get(i);
             }
@@ -165,7 +165,7 @@ final class ValidatorErrors implements ErrorTranslation.OfDialect {
     /** The word that begins at a line and column. */
     private static SqlPosition wordAt(SqlStatement statement, int line, int column) {
         SqlPosition start = statement.position(line, column, line, column);
-        for (SqlToken token : statement.tokens()) {
+        for (Token token : statement.tokens()) {
             SqlPosition position = statement.position(token);
             if (position.offset() == start.offset()) {
                 return position;

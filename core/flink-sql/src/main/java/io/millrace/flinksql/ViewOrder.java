@@ -1,8 +1,8 @@
 package io.millrace.flinksql;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,33 +19,33 @@ final class ViewOrder {
     private static final Set<String> MODIFIERS = Set.of("ASC", "DESC", "NULLS");
 
     private final SqlStatement statement;
-    private final List<SqlToken> query;
-    private final List<SqlToken> clause;
+    private final List<Token> query;
+    private final List<Token> clause;
 
-    private ViewOrder(SqlStatement statement, List<SqlToken> query, List<SqlToken> clause) {
+    private ViewOrder(SqlStatement statement, List<Token> query, List<Token> clause) {
         this.statement = statement;
         this.query = query;
         this.clause = clause;
     }
 
     public static Optional<ViewOrder> of(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
-        tokens = tokens.subList(Math.min(tokens.size(), find(tokens, token -> token.isWord("AS")) + 1), tokens.size());
+        List<Token> tokens = statement.tokens();
+        tokens = tokens.subList(Math.min(tokens.size(), find(tokens, token -> token.is("AS")) + 1), tokens.size());
         while (tokens.size() > 2
-                && tokens.get(0).isSymbol("(")
-                && find(tokens, token -> token.isSymbol(")")) == tokens.size() - 1) {
+                && tokens.get(0).is("(")
+                && find(tokens, token -> token.is(")")) == tokens.size() - 1) {
             tokens = tokens.subList(1, tokens.size() - 1);
         }
-        int order = find(tokens, token -> token.isWord("ORDER"));
-        List<SqlToken> clause = tokens.subList(order, tokens.size());
-        return clause.size() < 3 || find(clause, token -> LIMITS.stream().anyMatch(token::isWord)) < clause.size()
+        int order = find(tokens, token -> token.is("ORDER"));
+        List<Token> clause = tokens.subList(order, tokens.size());
+        return clause.size() < 3 || find(clause, token -> LIMITS.stream().anyMatch(token::is)) < clause.size()
                 ? Optional.empty()
                 : Optional.of(new ViewOrder(statement, tokens.subList(0, order), clause));
     }
 
     /** The statement with blanks in place of the clause. */
     public SqlStatement withoutClause() {
-        Map<SqlToken, String> blanks = new HashMap<>();
+        Map<Token, String> blanks = new HashMap<>();
         clause.forEach(token -> blanks.put(token, token.text().replaceAll("[^\n]", " ")));
         return statement.with(blanks);
     }
@@ -58,28 +58,28 @@ final class ViewOrder {
      */
     public String option(List<String> selected, List<String> names) {
         List<String> terms = new ArrayList<>();
-        for (List<SqlToken> term : split(clause.subList(2, clause.size()))) {
-            int end = find(term, token -> MODIFIERS.stream().anyMatch(token::isWord));
+        for (List<Token> term : split(clause.subList(2, clause.size()))) {
+            int end = find(term, token -> MODIFIERS.stream().anyMatch(token::is));
             int column = column(term.subList(0, end), selected);
             if (column < 0 || column >= names.size() || !names.get(column).matches("[^-,$\\s]([^,]*[^,\\s])?")) {
                 break;
             }
-            terms.add((end < term.size() && term.get(end).isWord("DESC") ? "-" : "") + names.get(column));
+            terms.add((end < term.size() && term.get(end).is("DESC") ? "-" : "") + names.get(column));
         }
         return String.join(",", terms);
     }
 
     /** The position of a term among the selected columns; -1 if it is not one. */
-    private int column(List<SqlToken> term, List<String> selected) {
+    private int column(List<Token> term, List<String> selected) {
         if (term.size() == 1 && term.get(0).text().matches("\\d{1,9}")) {
             return Integer.parseInt(term.get(0).text()) - 1;
         } else if (term.size() == 1 && selected.contains(term.get(0).value())) {
             return selected.indexOf(term.get(0).value());
         }
-        List<List<SqlToken>> items = selectList();
+        List<List<Token>> items = selectList();
         if (items.stream()
-                .anyMatch(item -> item.isEmpty() || item.get(item.size() - 1).isSymbol("*"))) {
-            boolean isQualified = term.size() == 3 && term.get(1).isSymbol(".");
+                .anyMatch(item -> item.isEmpty() || item.get(item.size() - 1).is("*"))) {
+            boolean isQualified = term.size() == 3 && term.get(1).is(".");
             return isQualified ? selected.indexOf(term.get(2).value()) : -1;
         }
         return IntStream.range(0, items.size())
@@ -88,18 +88,18 @@ final class ViewOrder {
                 .orElse(-1);
     }
 
-    private List<List<SqlToken>> selectList() {
-        int from = Math.min(query.size(), find(query, token -> token.isWord("SELECT")) + 1);
-        from += from < query.size() && query.get(from).isWord("DISTINCT") ? 1 : 0;
-        List<SqlToken> rest = query.subList(from, query.size());
-        return split(rest.subList(0, find(rest, token -> token.isWord("FROM"))));
+    private List<List<Token>> selectList() {
+        int from = Math.min(query.size(), find(query, token -> token.is("SELECT")) + 1);
+        from += from < query.size() && query.get(from).is("DISTINCT") ? 1 : 0;
+        List<Token> rest = query.subList(from, query.size());
+        return split(rest.subList(0, find(rest, token -> token.is("FROM"))));
     }
 
     /** Whether an item of the select list is the expression, with or without an alias. */
-    private static boolean isSelectedBy(List<SqlToken> item, List<SqlToken> expression) {
+    private static boolean isSelectedBy(List<Token> item, List<Token> expression) {
         int rest = item.size() - expression.size();
-        boolean isAlias = (rest == 1 && item.get(item.size() - 1).isIdentifier())
-                || (rest == 2 && item.get(expression.size()).isWord("AS"));
+        boolean isAlias = (rest == 1 && item.get(item.size() - 1).isLabel())
+                || (rest == 2 && item.get(expression.size()).is("AS"));
         return (rest == 0 || isAlias)
                 && IntStream.range(0, expression.size())
                         .allMatch(i -> item.get(i)
@@ -107,10 +107,10 @@ final class ViewOrder {
                                 .equalsIgnoreCase(expression.get(i).value()));
     }
 
-    private static List<List<SqlToken>> split(List<SqlToken> list) {
-        List<List<SqlToken>> parts = new ArrayList<>();
+    private static List<List<Token>> split(List<Token> list) {
+        List<List<Token>> parts = new ArrayList<>();
         for (int from = 0; from <= list.size(); ) {
-            int to = from + find(list.subList(from, list.size()), token -> token.isSymbol(","));
+            int to = from + find(list.subList(from, list.size()), token -> token.is(","));
             parts.add(list.subList(from, to));
             from = to + 1;
         }
@@ -118,13 +118,11 @@ final class ViewOrder {
     }
 
     /** The first match outside brackets, or their end; the size if there is none. */
-    private static int find(List<SqlToken> tokens, Predicate<SqlToken> wanted) {
+    private static int find(List<Token> tokens, Predicate<Token> wanted) {
         int depth = 0;
         for (int at = 0; at < tokens.size(); at++) {
-            SqlToken token = tokens.get(at);
-            depth += token.isSymbol("(") || token.isSymbol("[")
-                    ? 1
-                    : token.isSymbol(")") || token.isSymbol("]") ? -1 : 0;
+            Token token = tokens.get(at);
+            depth += token.is("(") || token.is("[") ? 1 : token.is(")") || token.is("]") ? -1 : 0;
             if (depth == 0 && wanted.test(token)) {
                 return at;
             }

@@ -2,6 +2,7 @@ package io.millrace.planner;
 
 import io.millrace.data.SecretOptions;
 import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.EditableSyntax;
 import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.MaterializedSyntax;
@@ -11,7 +12,6 @@ import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,9 +103,9 @@ public record ClientDdl(
         boolean isConditional = action == Action.CREATE
                 ? reader.take("IF", "NOT", "EXISTS")
                 : action != Action.REPLACE && reader.take("IF", "EXISTS");
-        SqlToken name = reader.name(action == Action.CREATE || action == Action.REPLACE);
+        Token name = reader.name(action == Action.CREATE || action == Action.REPLACE);
         if (action == Action.DROP || action == Action.RENAME) {
-            SqlToken newName = reader.restOfChange(action, kind);
+            Token newName = reader.restOfChange(action, kind);
             return new ClientDdl(
                     action,
                     kind,
@@ -144,7 +144,7 @@ public record ClientDdl(
 
     /** Whether the file of a statement has nothing else, not even a comment around it. */
     public static boolean isAlone(SqlStatement create) {
-        List<SqlToken> tokens = create.tokens();
+        List<Token> tokens = create.tokens();
         String text = create.file().text();
         return text.substring(0, create.position(tokens.get(0)).offset()).isBlank()
                 && text.substring(create.endOffset(tokens.get(tokens.size() - 1)))
@@ -164,7 +164,7 @@ public record ClientDdl(
             return "";
         }
         // From the file, so that it has variables in place of their values.
-        List<SqlToken> tokens = create.tokens();
+        List<Token> tokens = create.tokens();
         return SecretOptions.hideInHints(create.file()
                 .text()
                 .substring(create.position(reader.peek()).offset(), create.endOffset(tokens.get(tokens.size() - 1))));
@@ -172,15 +172,15 @@ public record ClientDdl(
 
     /** A client's materialized view as a plain view with the same columns, without its options and its key. */
     public static String asPlainView(SqlStatement create) {
-        List<SqlToken> tokens = create.tokens();
+        List<Token> tokens = create.tokens();
         Reader reader = new Reader(create);
         while (!reader.take("VIEW") && !reader.take("TABLE")) {
             reader.skip();
         }
         int start = create.position(reader.peek()).offset();
-        while (!reader.peek().isWord("AS")
-                && !reader.peek().isWord("WITH")
-                && !tokens.get(tokens.indexOf(reader.peek()) + 1).isWord("PRIMARY")) {
+        while (!reader.peek().is("AS")
+                && !reader.peek().is("WITH")
+                && !tokens.get(tokens.indexOf(reader.peek()) + 1).is("PRIMARY")) {
             reader.skip();
         }
         return "CREATE VIEW "
@@ -210,7 +210,7 @@ public record ClientDdl(
     /** Reads the tokens of a statement from left to right. */
     private static final class Reader {
         private final SqlStatement statement;
-        private final List<SqlToken> tokens;
+        private final List<Token> tokens;
         private int at;
         private final Map<String, String> options = new LinkedHashMap<>();
 
@@ -239,29 +239,29 @@ public record ClientDdl(
         }
 
         /** @param isNew whether a file and a topic are going to be named after it */
-        SqlToken name(boolean isNew) {
+        Token name(boolean isNew) {
             for (String part : List.of("millrace", "public")) {
                 if (at + 1 < tokens.size()
                         && peek().value().equalsIgnoreCase(part)
-                        && tokens.get(at + 1).isSymbol(".")) {
+                        && tokens.get(at + 1).is(".")) {
                     at += 2;
                 }
             }
-            SqlToken name = peek();
+            Token name = peek();
             if (isAtEnd()
-                    || !name.isIdentifier()
+                    || !name.isLabel()
                     || (isNew && !NAME.matcher(name.value()).matches())) {
                 throw error(
                         "A name of at most 100 ASCII letters, digits and underscores is expected here",
-                        name.isSymbol("\"")
+                        name.is("\"")
                                 ? "Flink's dialect quotes names with backticks. For PostgreSQL's, put 'dialect: postgres' into millrace.yaml."
                                 : "Its file and topic are named after it.");
             }
             at++;
             if (isSymbol(".")) {
                 at++;
-                return new SqlToken(
-                        SqlToken.Kind.QUOTED_IDENTIFIER,
+                return new Token(
+                        Token.Kind.QUOTED_IDENTIFIER,
                         statement
                                 .dialect()
                                 .quoted(name.value() + "." + name(isNew).value()),
@@ -272,11 +272,11 @@ public record ClientDdl(
 
         /** Returns the new name of a RENAME. */
         @Nullable
-        SqlToken restOfChange(Action action, Kind kind) {
+        Token restOfChange(Action action, Kind kind) {
             if (kind == Kind.FUNCTION && isSymbol("(")) {
                 skip(); // a name has only one function
             }
-            SqlToken newName = null;
+            Token newName = null;
             if (action == Action.DROP) {
                 boolean unused =
                         take("RESTRICT") || take("CASCADE"); // either way, it is refused while anything depends on it
@@ -384,10 +384,10 @@ public record ClientDdl(
         }
 
         private void checkOptions(BiPredicate<String, String> isAllowed, String hint) {
-            Map<SqlToken, Map.Entry<String, String>> written = new LinkedHashMap<>();
+            Map<Token, Map.Entry<String, String>> written = new LinkedHashMap<>();
             do {
                 at++;
-                SqlToken first = peek();
+                Token first = peek();
                 String key = textUpTo("=");
                 at++;
                 String value = textUpTo(",", ")");
@@ -423,7 +423,7 @@ public record ClientDdl(
 
         boolean take(String... words) {
             for (int i = 0; i < words.length; i++) {
-                if (at + i >= tokens.size() || !tokens.get(at + i).isWord(words[i])) {
+                if (at + i >= tokens.size() || !tokens.get(at + i).is(words[i])) {
                     return false;
                 }
             }
@@ -432,7 +432,7 @@ public record ClientDdl(
         }
 
         private boolean isSymbol(String symbol) {
-            return !isAtEnd() && peek().isSymbol(symbol);
+            return !isAtEnd() && peek().is(symbol);
         }
 
         boolean isAtEnd() {
@@ -440,7 +440,7 @@ public record ClientDdl(
         }
 
         /** The last token at the end. */
-        SqlToken peek() {
+        Token peek() {
             return tokens.get(Math.min(at, tokens.size() - 1));
         }
 

@@ -4,6 +4,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.tables.ColumnlessTable;
 import io.millrace.planner.tables.FileTables;
@@ -12,7 +13,6 @@ import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,7 +102,7 @@ public final class Planner {
     private static Map<String, String> settings(List<SqlStatement> statements) {
         Map<String, String> settings = new HashMap<>();
         for (SqlStatement statement : statements) {
-            List<SqlToken> tokens = statement.tokens();
+            List<Token> tokens = statement.tokens();
             if (statement.kind() == StatementKind.SET && tokens.size() == 4) {
                 settings.put(tokens.get(1).value(), tokens.get(3).value());
             }
@@ -154,7 +154,7 @@ public final class Planner {
         Script setting = Script.of(
                 "millrace.yaml",
                 "SET '" + JsonStrings.KEY + "' = "
-                        + SqlToken.literal(named.asVariables().get(JsonStrings.KEY)));
+                        + Token.literal(named.asVariables().get(JsonStrings.KEY)));
         return new Script(
                 script.files(),
                 script.variables(),

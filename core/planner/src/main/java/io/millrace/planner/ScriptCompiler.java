@@ -1,6 +1,7 @@
 package io.millrace.planner;
 
 import io.millrace.data.NearestName;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.EditableSyntax;
 import io.millrace.planner.text.Script;
@@ -9,7 +10,6 @@ import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +105,7 @@ final class ScriptCompiler {
 
     /** The error for a statement that is neither defined, planned nor shown. */
     static SqlError unknown(SqlStatement statement) {
-        SqlToken first = statement.tokens().get(0);
+        Token first = statement.tokens().get(0);
         List<String> known = List.of(
                 "CREATE",
                 "DROP",

@@ -1,11 +1,11 @@
 package io.millrace.planner;
 
 import io.millrace.data.MillraceException;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.planner.text.StatementNames.Mention;
@@ -50,7 +50,7 @@ final class ScriptDefinitions {
         if (statement.kind() == StatementKind.SHOW) {
             defineAll(environment);
         } else if (statement.kind() == StatementKind.DESCRIBE) {
-            SqlToken last = statement.tokens().get(statement.tokens().size() - 1);
+            Token last = statement.tokens().get(statement.tokens().size() - 1);
             for (StatementNames.Kind kind : StatementNames.Kind.values()) {
                 define(new Mention(Name.of(kind, last.value()), statement, statement.position(last)), environment);
             }
@@ -60,7 +60,7 @@ final class ScriptDefinitions {
         Map<Name, Definition> bound = new HashMap<>();
         definitions.needs(statement).forEach(use -> define(use, environment, bound));
         subject.map(Mention::name).ifPresent(name -> {
-            if (statement.tokens().get(0).isWord("CREATE")) {
+            if (statement.tokens().get(0).is("CREATE")) {
                 drop(name, environment);
             }
             own.add(name);

@@ -14,10 +14,10 @@ import io.millrace.plan.RewindOptions;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.postgres.JsonStrings;
 import io.millrace.planner.errors.ErrorTranslation;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.python.PythonLimits;
 import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
@@ -62,11 +62,11 @@ final class Settings {
     }
 
     void set(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         boolean isAssignment = tokens.size() == 4
-                && tokens.get(1).kind() == SqlToken.Kind.STRING
-                && tokens.get(2).isSymbol("=")
-                && tokens.get(3).kind() == SqlToken.Kind.STRING;
+                && tokens.get(1).kind() == Token.Kind.STRING
+                && tokens.get(2).is("=")
+                && tokens.get(3).kind() == Token.Kind.STRING;
         if (!isAssignment) {
             throw SqlError.in(
                     statement,
@@ -93,12 +93,12 @@ final class Settings {
     }
 
     void reset(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         if (tokens.size() == 1) {
             for (String key : List.copyOf(effective.keySet())) {
                 resetKey(key);
             }
-        } else if (tokens.size() == 2 && tokens.get(1).kind() == SqlToken.Kind.STRING) {
+        } else if (tokens.size() == 2 && tokens.get(1).kind() == Token.Kind.STRING) {
             resetKey(tokens.get(1).value());
         } else {
             throw SqlError.in(statement, tokens.get(1), "RESET takes one string or none", "Write RESET 'key';");

@@ -13,13 +13,13 @@ import io.millrace.planner.analysis.RowIdentity;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.logical.BoundOperation;
 import io.millrace.planner.logical.FlinkEnvironment;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.tables.ServedCatalog;
 import io.millrace.planner.tables.TableDeclarations;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.SqlWarning;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -136,10 +136,10 @@ public final class TableAsQuery {
 
     /** A materialized table refuses this clause. {@code CREATE TABLE ... AS} has always accepted it. */
     static Optional<SqlWarning> ignoredWatermark(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         return IntStream.range(1, tokens.size())
                 .filter(at ->
-                        tokens.get(at - 1).isWord("WATERMARK") && tokens.get(at).isWord("FOR"))
+                        tokens.get(at - 1).is("WATERMARK") && tokens.get(at).is("FOR"))
                 .mapToObj(at -> new SqlWarning(
                         SqlWarning.Kind.IGNORED_CLAUSE,
                         statement.position(tokens.get(at - 1)),

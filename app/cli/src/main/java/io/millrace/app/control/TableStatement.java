@@ -9,9 +9,9 @@ import io.millrace.connect.registry.TableOfSchema;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.spec.KafkaDefaults;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.text.SqlDialect;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,7 +60,7 @@ final class TableStatement {
             return "-- Only Flink's dialect has all of these types.\nSET '" + SqlDialect.KEY + "' = 'flink';\n"
                     + statement(topic, table, key, SqlDialect.FLINK) + "RESET '" + SqlDialect.KEY + "';\n";
         }
-        UnaryOperator<String> quoted = isFlink ? SqlToken::quoted : Clause::quoted;
+        UnaryOperator<String> quoted = isFlink ? SqlDialect.FLINK::quoted : Clause::quoted;
         List<String> lines = new ArrayList<>();
         table.columns().forEach(column -> lines.add(isFlink ? flinkColumn(column) : postgresColumn(column)));
         if (!key.isEmpty()) {
@@ -81,17 +81,15 @@ final class TableStatement {
         return table.notes().stream().map(note -> "-- " + note + "\n").collect(Collectors.joining())
                 + "CREATE TABLE " + quoted.apply(topic) + " (\n  " + String.join(",\n  ", lines) + "\n) WITH (\n  "
                 + options.entrySet().stream()
-                        .map(option -> (isFlink ? SqlToken.literal(option.getKey()) : option.getKey()) + " = "
-                                + SqlToken.literal(option.getValue()))
+                        .map(option -> (isFlink ? Token.literal(option.getKey()) : option.getKey()) + " = "
+                                + Token.literal(option.getValue()))
                         .collect(Collectors.joining(",\n  "))
                 + "\n);\n";
     }
 
     private static String flinkColumn(TableOfSchema.Column column) {
-        return SqlToken.quoted(column.name()) + " " + column.type().asSummaryString()
-                + comment(column)
-                        .map(text -> " COMMENT " + SqlToken.literal(text))
-                        .orElse("");
+        return SqlDialect.FLINK.quoted(column.name()) + " " + column.type().asSummaryString()
+                + comment(column).map(text -> " COMMENT " + Token.literal(text)).orElse("");
     }
 
     private static String postgresColumn(TableOfSchema.Column column) {

@@ -6,9 +6,9 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.names.Directive;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import java.io.PrintStream;
@@ -145,7 +145,7 @@ final class RunningTables {
             return false;
         }
         boolean ends =
-                TRANSACTION_ENDS.contains(verb) && statement.tokens().stream().noneMatch(word -> word.isWord("TO"));
+                TRANSACTION_ENDS.contains(verb) && statement.tokens().stream().noneMatch(word -> word.is("TO"));
         boolean goesOn = !ends && (begins || transaction != null);
         try {
             Connection connection = transaction == null ? connect(place.get()) : transaction;
@@ -180,13 +180,13 @@ final class RunningTables {
 
     /** The first word, or that of the write after a WITH. */
     private static String verbOf(SqlStatement statement) {
-        SqlToken first = statement.tokens().get(0);
+        Token first = statement.tokens().get(0);
         int depth = 0;
-        for (SqlToken word : first.isWord("WITH") ? statement.tokens() : List.<SqlToken>of()) {
-            depth += word.isSymbol("(") ? 1 : word.isSymbol(")") ? -1 : 0;
-            if (depth == 0 && word.isWord("SELECT")) {
+        for (Token word : first.is("WITH") ? statement.tokens() : List.<Token>of()) {
+            depth += word.is("(") ? 1 : word.is(")") ? -1 : 0;
+            if (depth == 0 && word.is("SELECT")) {
                 break;
-            } else if (depth == 0 && WRITES.stream().anyMatch(word::isWord)) {
+            } else if (depth == 0 && WRITES.stream().anyMatch(word::is)) {
                 return word.text().toUpperCase(Locale.ROOT);
             }
         }

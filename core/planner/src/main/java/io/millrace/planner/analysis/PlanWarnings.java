@@ -17,8 +17,8 @@ import io.millrace.plan.spec.AggregateCall;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.QueryText;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlPosition;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.SqlWarning;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -198,7 +198,7 @@ public final class PlanWarnings {
                         MaintainedTables.isHidden(name) && !table.primaryKey().contains(name))
                 .map(name -> new SqlWarning(
                         SqlWarning.Kind.HIDDEN_COLUMN,
-                        text.find(Set.of(SqlToken.quoted(name).toUpperCase(Locale.ROOT)), List.of()),
+                        text.find(Set.of(SqlDialect.FLINK.quoted(name).toUpperCase(Locale.ROOT)), List.of()),
                         "Column '" + name + "' of table '" + table.name()
                                 + "' starts with $, so HTTP, the SQL port and the page do not show it",
                         "Give it another name with AS."))

@@ -10,9 +10,9 @@ import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.changelog.UniqueKeys;
 import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.json.PlanDocument;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -88,7 +88,7 @@ public record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilte
 
     /** Without an upsert key a retraction finds its row by all values, so it has to be computed to the same values again. */
     private static void requireExactRetractions(SoundPlan sound, SqlStatement statement) {
-        SqlToken name = statement.definedPath().orElseThrow().last();
+        Token name = statement.definedPath().orElseThrow().last();
         for (PlanNode node : sound.plan().nodes()) {
             if (node.inputs().isEmpty() || sound.input(node, 0).isInsertOnly()) {
                 continue;

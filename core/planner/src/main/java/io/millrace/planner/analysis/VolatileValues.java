@@ -17,9 +17,9 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.SortField;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -63,7 +63,7 @@ final class VolatileValues {
                     .filter(Objects::nonNull)
                     .findFirst();
             if (function.isPresent()) {
-                SqlToken name = statement.definedPath().orElseThrow().last();
+                Token name = statement.definedPath().orElseThrow().last();
                 throw SqlError.in(
                         statement,
                         statement.identifier(function.get()).orElse(name),

@@ -1,10 +1,10 @@
 package io.millrace.planner.catalog;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import java.util.ArrayList;
@@ -187,8 +187,8 @@ final class PipelineLayout {
     private Optional<String> writerUnderAnotherName(SqlStatement statement) {
         String firstWord = statement.kind() == StatementKind.CREATE_TABLE_AS ? "AS" : "SELECT";
         String query = statement.tokens().stream()
-                .dropWhile(token -> !token.isWord(firstWord))
-                .map(SqlToken::text)
+                .dropWhile(token -> !token.is(firstWord))
+                .map(Token::text)
                 .collect(Collectors.joining(" "));
         if (query.isEmpty()) {
             return Optional.empty();

@@ -209,7 +209,7 @@ public final class ProjectCatalog {
                         .filter(statement -> options.runs(file)
                                 || !(EditableSyntax.isPlainTable(statement)
                                         || statement.kind() == StatementKind.CREATE_TYPE)))
-                .filter(statement -> statement.tokens().get(0).isWord("CREATE"))
+                .filter(statement -> statement.tokens().get(0).is("CREATE"))
                 .flatMap(statement -> StatementNames.subject(statement).stream())
                 .map(Mention::name)
                 .collect(Collectors.toSet());

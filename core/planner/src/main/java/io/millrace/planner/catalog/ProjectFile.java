@@ -5,12 +5,12 @@ import io.millrace.data.MillraceException;
 import io.millrace.planner.functions.FunctionFolder;
 import io.millrace.planner.names.Directive;
 import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +92,7 @@ public final class ProjectFile {
     public Optional<String> optionAt(SqlStatement statement, String key) {
         Optional<String> value = Optional.empty();
         for (SqlStatement earlier : asWritten().statements()) {
-            List<SqlToken> tokens = earlier.tokens();
+            List<Token> tokens = earlier.tokens();
             boolean namesKey = tokens.size() > 1 && tokens.get(1).value().equals(key);
             if (earlier.start() >= statement.start()) {
                 break;

@@ -2,6 +2,7 @@ package io.millrace.planner.catalog;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -11,7 +12,6 @@ import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementNames.Mention;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -233,17 +233,17 @@ public final class ProjectPlanner {
     /** The table of a CREATE TABLE ... AS that names another connector. */
     private static String externalDeclaration(PlannedTable table) {
         List<String> parts = new ArrayList<>();
-        table.columns().forEach(column -> parts.add(SqlToken.quoted(column.name()) + " " + column.type()));
+        table.columns().forEach(column -> parts.add(SqlDialect.FLINK.quoted(column.name()) + " " + column.type()));
         if (!table.primaryKey().isEmpty()) {
             parts.add(table.primaryKey().stream()
-                    .map(column -> SqlToken.quoted(column))
+                    .map(column -> SqlDialect.FLINK.quoted(column))
                     .collect(Collectors.joining(", ", "PRIMARY KEY (", ") NOT ENFORCED")));
         }
         String options = table.options().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                .map(option -> SqlToken.literal(option.getKey()) + " = " + SqlToken.literal(option.getValue()))
+                .map(option -> Token.literal(option.getKey()) + " = " + Token.literal(option.getValue()))
                 .collect(Collectors.joining(", "));
-        return "CREATE TABLE " + SqlToken.quoted(table.name()) + " (" + String.join(", ", parts) + ") WITH (" + options
-                + ")";
+        return "CREATE TABLE " + SqlDialect.FLINK.quoted(table.name()) + " (" + String.join(", ", parts) + ") WITH ("
+                + options + ")";
     }
 }

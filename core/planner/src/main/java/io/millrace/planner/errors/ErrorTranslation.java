@@ -6,12 +6,12 @@ import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.optimizer.logical.Place;
 import io.millrace.optimizer.logical.PlanningException;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.QueryText;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +98,7 @@ public final class ErrorTranslation {
 
     private SqlError refused(PlanningException refusal, SqlStatement statement) {
         String reason = String.valueOf(refusal.getMessage());
-        Optional<SqlToken> place = refusal.clause() == PlanningException.Clause.INSERT
+        Optional<Token> place = refusal.clause() == PlanningException.Clause.INSERT
                 ? Optional.of(target(statement))
                 : refusal.column().flatMap(statement::identifier);
         return place.map(token -> at(statement, token, reason, refusal.hint(), refusal))
@@ -153,11 +153,11 @@ public final class ErrorTranslation {
     private SqlError unplaced(Throwable failure, List<String> messages, SqlStatement statement) {
         Throwable root = Causes.root(failure);
         String deepest = describe(root, messages);
-        boolean isQuery = statement.tokens().stream().anyMatch(token -> token.isWord("SELECT"));
+        boolean isQuery = statement.tokens().stream().anyMatch(token -> token.is("SELECT"));
         if (isQuery && PlannerErrors.isFault(root, deepest.lines().findFirst().orElse(""))) {
             return PlannerErrors.fault(new QueryText(statement, declarations.values()), failure);
         }
-        Optional<SqlToken> named = Stream.concat(Stream.of(deepest), messages.stream())
+        Optional<Token> named = Stream.concat(Stream.of(deepest), messages.stream())
                 .flatMap(message -> NAMED.matcher(message).results())
                 .map(result -> firstGroup(result))
                 .flatMap(name -> statement.identifier(lastPart(name)).stream())
@@ -172,7 +172,7 @@ public final class ErrorTranslation {
         } else if (!outer.isEmpty() && !outer.contains(deepest) && !outer.startsWith("Could not execute")) {
             hint = withoutStop(firstParagraph(outer)) + ".";
         }
-        SqlToken place = named.orElse(statement.tokens().get(0));
+        Token place = named.orElse(statement.tokens().get(0));
         return at(statement, place, withoutStop(end < 0 ? deepest : deepest.substring(0, end)), hint, failure);
     }
 
@@ -205,7 +205,7 @@ public final class ErrorTranslation {
     }
 
     public static SqlError at(
-            SqlStatement statement, SqlToken place, String reason, @Nullable String hint, Throwable failure) {
+            SqlStatement statement, Token place, String reason, @Nullable String hint, Throwable failure) {
         return error(ErrorCode.SQL, statement, statement.position(place), reason, hint, failure);
     }
 
@@ -220,7 +220,7 @@ public final class ErrorTranslation {
         return new SqlError(code, statement.file(), position, reason, words, failure);
     }
 
-    private static SqlToken target(SqlStatement statement) {
+    private static Token target(SqlStatement statement) {
         return statement
                 .definedPath()
                 .or(() -> statement.pathAfter("INTO"))

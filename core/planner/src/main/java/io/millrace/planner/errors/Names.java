@@ -1,7 +1,7 @@
 package io.millrace.planner.errors;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,18 +42,18 @@ public final class Names {
         return columnsNamedBy(statement.tokens());
     }
 
-    public Set<String> columnsNamedBy(List<SqlToken> tokens) {
+    public Set<String> columnsNamedBy(List<Token> tokens) {
         Set<String> names = new TreeSet<>();
         Set<String> tables = new TreeSet<>(Arrays.asList(environment.listTables()));
         for (int i = 0; i < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
-            if (!token.isIdentifier()) {
+            Token token = tokens.get(i);
+            if (!token.isLabel()) {
                 continue;
             }
-            if (i > 0 && tokens.get(i - 1).isWord("AS")) {
+            if (i > 0 && tokens.get(i - 1).is("AS")) {
                 names.add(token.value());
             }
-            if (i > 1 && tokens.get(i - 1).isSymbol(".") && tokens.get(i - 2).isIdentifier()) {
+            if (i > 1 && tokens.get(i - 1).is(".") && tokens.get(i - 2).isLabel()) {
                 names.addAll(columnsOf(tokens.get(i - 2).value(), token.value()));
             } else if (tables.contains(token.value())) {
                 names.addAll(columnsOf(token.value()));

@@ -3,10 +3,10 @@ package io.millrace.planner.errors;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -140,7 +140,7 @@ final class OptionErrors {
                     + identifier + "'";
             for (String key : List.of("connector", "provider", "format", "value.format", "key.format")) {
                 boolean fits = isFormat == key.toLowerCase(Locale.ROOT).endsWith("format");
-                Optional<SqlToken> value = fits ? declaration.optionValue(key) : Optional.empty();
+                Optional<Token> value = fits ? declaration.optionValue(key) : Optional.empty();
                 if (value.isPresent() && value.get().value().equals(identifier)) {
                     return error(declaration, value.get(), reason, hint);
                 }
@@ -151,7 +151,7 @@ final class OptionErrors {
         private SqlError badValue(String value, String key, String deepest) {
             String hint = deepest.contains("Expected one of") ? ErrorTranslation.allowedValues(deepest) : null;
             String reason = "'" + value + "' is not a valid value for option '" + key + "'";
-            Optional<SqlToken> hinted = statement.optionValue(key);
+            Optional<Token> hinted = statement.optionValue(key);
             if (hinted.isPresent()) {
                 return error(statement, hinted.get(), reason, hint);
             }
@@ -181,7 +181,7 @@ final class OptionErrors {
             String hint = end < 0 ? hintOfConnector() : oneLine.substring(end + 2) + ".";
             Matcher quoted = Pattern.compile("'([^']+)'").matcher(reason);
             while (quoted.find()) {
-                Optional<SqlToken> key = declaration.optionKey(quoted.group(1));
+                Optional<Token> key = declaration.optionKey(quoted.group(1));
                 if (key.isPresent()) {
                     return error(declaration, key.get(), subject + ": " + reason, hint);
                 }
@@ -199,7 +199,7 @@ final class OptionErrors {
         }
 
         private SqlError keyError(String key, String reason, String hint) {
-            Optional<SqlToken> hinted = statement.optionKey(key);
+            Optional<Token> hinted = statement.optionKey(key);
             if (hinted.isPresent()) {
                 return error(statement, hinted.get(), reason, hint);
             }
@@ -211,12 +211,12 @@ final class OptionErrors {
 
         /** At the table's name, in its declaration where the script has it. */
         private SqlError tableError(String reason, @Nullable String hint) {
-            SqlToken place =
+            Token place =
                     declaration.identifier(name).orElse(declaration.tokens().get(0));
             return error(declaration, place, reason, hint);
         }
 
-        private SqlError error(SqlStatement where, SqlToken place, String reason, @Nullable String hint) {
+        private SqlError error(SqlStatement where, Token place, String reason, @Nullable String hint) {
             return ErrorTranslation.error(ErrorCode.OPTION, where, where.position(place), reason, hint, failure);
         }
     }

@@ -3,14 +3,15 @@ package io.millrace.planner.functions;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SourceFiles;
 import io.millrace.planner.text.SourceText;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlLexer;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.python.PythonFunction;
 import java.io.File;
@@ -156,8 +157,8 @@ public final class FunctionFolder {
         for (Matcher part = PYTHON_PART.matcher(file.text().contains("millrace") ? file.text() : ""); part.find(); ) {
             String name = part.group("name");
             if (name != null && isDeclared) {
-                String text = "CREATE FUNCTION " + SqlToken.quoted(name) + " AS "
-                        + SqlToken.literal(module + "." + name) + " LANGUAGE PYTHON";
+                String text = "CREATE FUNCTION " + SqlDialect.FLINK.quoted(name) + " AS "
+                        + Token.literal(module + "." + name) + " LANGUAGE PYTHON";
                 SourceText source = new SourceText(
                         file,
                         text,

@@ -1,9 +1,9 @@
 package io.millrace.planner.functions;
 
 import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,15 +22,15 @@ public final class InlineFunctions {
 
     /** Whether a statement is a {@code CREATE FUNCTION} in SQL: one with parameters that is not in Python. */
     public static boolean isDefinition(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         return statement.kind() == StatementKind.CREATE_FUNCTION
                 && !statement.isPythonFunction()
                 && open(statement) < tokens.size()
-                && tokens.get(open(statement)).isSymbol("(");
+                && tokens.get(open(statement)).is("(");
     }
 
     public static int parameterCount(SqlStatement definition) {
-        List<SqlToken> tokens = definition.tokens();
+        List<Token> tokens = definition.tokens();
         int open = open(definition);
         return split(tokens.subList(open + 1, close(tokens, open)), true).size();
     }
@@ -82,7 +82,7 @@ public final class InlineFunctions {
         byName.put(function.name().toLowerCase(Locale.ROOT), function);
     }
 
-    public static String text(SqlStatement statement, List<SqlToken> tokens) {
+    public static String text(SqlStatement statement, List<Token> tokens) {
         return statement
                 .source()
                 .text()
@@ -90,10 +90,10 @@ public final class InlineFunctions {
     }
 
     /** The index of the parenthesis that closes one; the number of tokens if none does. */
-    public static int close(List<SqlToken> tokens, int open) {
+    public static int close(List<Token> tokens, int open) {
         int depth = 0;
         for (int at = open; at < tokens.size(); at++) {
-            depth += tokens.get(at).isSymbol("(") ? 1 : tokens.get(at).isSymbol(")") ? -1 : 0;
+            depth += tokens.get(at).is("(") ? 1 : tokens.get(at).is(")") ? -1 : 0;
             if (depth == 0) {
                 return at;
             }
@@ -102,13 +102,13 @@ public final class InlineFunctions {
     }
 
     /** At the commas outside of brackets, which in a type include the angle brackets. */
-    public static List<List<SqlToken>> split(List<SqlToken> list, boolean hasTypes) {
-        List<List<SqlToken>> parts = new ArrayList<>();
+    public static List<List<Token>> split(List<Token> list, boolean hasTypes) {
+        List<List<Token>> parts = new ArrayList<>();
         int depth = 0;
         int start = 0;
         for (int at = 0; at < list.size(); at++) {
             String symbol =
-                    list.get(at).kind() == SqlToken.Kind.SYMBOL ? list.get(at).text() : " ";
+                    list.get(at).kind() == Token.Kind.SYMBOL ? list.get(at).text() : " ";
             depth += (hasTypes ? "([<" : "([").contains(symbol)
                     ? 1
                     : (hasTypes ? ")]>" : ")]").contains(symbol) ? -1 : 0;

@@ -2,7 +2,7 @@ package io.millrace.planner.functions;
 
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.postgres.KernelFunction;
-import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +18,9 @@ public final class KernelModule implements Module {
     private final Set<String> names = new HashSet<>();
 
     /** Declares those that these tokens call. */
-    public void declare(List<SqlToken> tokens, TableEnvironmentInternal environment) {
-        for (SqlToken token : tokens) {
-            if (token.kind() == SqlToken.Kind.QUOTED_IDENTIFIER
+    public void declare(List<Token> tokens, TableEnvironmentInternal environment) {
+        for (Token token : tokens) {
+            if (token.kind() == Token.Kind.QUOTED_IDENTIFIER
                     && Kernel.parse(token.value()).isPresent()) {
                 if (names.isEmpty()) {
                     environment.loadModule(NAME, this);

@@ -1,12 +1,12 @@
 package io.millrace.planner.functions;
 
 import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.python.ArrowTypes;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param target the string after {@code AS}: the code, or else {@code module.function}
  * @param signature null if the statement only names a function
  */
-public record PythonStatement(SqlToken target, @Nullable Signature signature, boolean isStrict) {
+public record PythonStatement(Token target, @Nullable Signature signature, boolean isStrict) {
     private static final String FORM =
             "Write CREATE FUNCTION name(parameter type, …) RETURNS type LANGUAGE python AS $$ code $$.";
     private static final List<String> STRICT = List.of("STRICT", "RETURNS NULL ON NULL INPUT");
@@ -43,7 +43,7 @@ public record PythonStatement(SqlToken target, @Nullable Signature signature, bo
 
     static boolean isInline(SqlStatement statement) {
         int open = InlineFunctions.open(statement);
-        return open < statement.tokens().size() && statement.tokens().get(open).isSymbol("(");
+        return open < statement.tokens().size() && statement.tokens().get(open).is("(");
     }
 
     /** @throws SqlError at what is wrong */
@@ -65,7 +65,7 @@ public record PythonStatement(SqlToken target, @Nullable Signature signature, bo
 
     private static final class Parser {
         private final SqlStatement statement;
-        private final List<SqlToken> tokens;
+        private final List<Token> tokens;
         private int at;
 
         Parser(SqlStatement statement) {
@@ -76,11 +76,11 @@ public record PythonStatement(SqlToken target, @Nullable Signature signature, bo
 
         PythonStatement parse() {
             Signature signature = isInline(statement) ? signature() : null;
-            SqlToken target = null;
+            Token target = null;
             boolean isStrict = false;
             while (at < tokens.size() || target == null) {
                 if (target == null && take("AS")) {
-                    require(at < tokens.size() && tokens.get(at).kind() == SqlToken.Kind.STRING, "A string");
+                    require(at < tokens.size() && tokens.get(at).kind() == Token.Kind.STRING, "A string");
                     target = tokens.get(at++);
                 } else if (STRICT.stream().anyMatch(this::take)) {
                     isStrict = true;
@@ -122,7 +122,7 @@ public record PythonStatement(SqlToken target, @Nullable Signature signature, bo
             int close = InlineFunctions.close(tokens, at);
             require(is("(") && close < tokens.size(), "A list in parentheses");
             List<RowType.RowField> fields = new ArrayList<>();
-            for (List<SqlToken> part : InlineFunctions.split(tokens.subList(at + 1, close), true)) {
+            for (List<Token> part : InlineFunctions.split(tokens.subList(at + 1, close), true)) {
                 require(!part.isEmpty(), "A list of names and types");
                 RowType.RowField field = field(part, fields.size());
                 if (fields.stream().anyMatch(other -> other.getName().equals(field.getName()))) {
@@ -135,18 +135,18 @@ public record PythonStatement(SqlToken target, @Nullable Signature signature, bo
             return fields;
         }
 
-        private RowType.RowField field(List<SqlToken> part, int position) {
+        private RowType.RowField field(List<Token> part, int position) {
             try {
                 return new RowType.RowField("arg" + (position + 1), typeOf(part));
             } catch (SqlError e) {
-                if (part.size() < 2 || !part.get(1).isIdentifier()) {
+                if (part.size() < 2 || !part.get(1).isLabel()) {
                     throw e;
                 }
                 return new RowType.RowField(part.get(0).value(), typeOf(part.subList(1, part.size())));
             }
         }
 
-        private LogicalType typeOf(List<SqlToken> name) {
+        private LogicalType typeOf(List<Token> name) {
             try {
                 return type(InlineFunctions.text(statement, name), statement.dialect());
             } catch (IllegalArgumentException e) {

@@ -6,13 +6,13 @@ import io.millrace.data.MillraceException;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.logical.PythonDeclaration;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.FunctionCode;
 import io.millrace.planner.result.FunctionSources;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SourceFiles;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.python.ArrowTypes;
 import io.millrace.python.PythonFunction;
@@ -41,7 +41,7 @@ public final class SourceFunctions {
     }
 
     static SqlError error(SqlStatement definition, String reason, @Nullable String hint) {
-        SqlToken name = definition.definedPath().orElseThrow().last();
+        Token name = definition.definedPath().orElseThrow().last();
         return SqlError.in(definition, name, "Function '" + name.value() + "' cannot be used. " + reason, hint);
     }
 

@@ -2,11 +2,11 @@ package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
 import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ final class DirectiveParser {
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_-]{0,62}");
 
     private final SqlStatement statement;
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
     private int at;
 
     DirectiveParser(SqlStatement statement) {
@@ -32,10 +32,10 @@ final class DirectiveParser {
     @Nullable
     Directive parse() {
         try {
-            if (PrivilegeStatement.matches(tokens.stream().map(SqlToken::text))) {
+            if (PrivilegeStatement.matches(tokens.stream().map(Token::text))) {
                 return new Directive.Privileges(PrivilegeStatement.parse(
                         statement.source().text(), tokens.get(0).start()));
-            } else if (PolicyStatement.matches(tokens.stream().map(SqlToken::text))) {
+            } else if (PolicyStatement.matches(tokens.stream().map(Token::text))) {
                 return new Directive.Policy(PolicyStatement.parse(
                         statement.source().text(), tokens.get(0).start()));
             }
@@ -93,7 +93,7 @@ final class DirectiveParser {
         }
         Map<String, String> options = new LinkedHashMap<>();
         do {
-            SqlToken place = peek();
+            Token place = peek();
             String key = string();
             expect("=");
             if (options.put(key, string()) != null) {
@@ -113,7 +113,7 @@ final class DirectiveParser {
     }
 
     private String newName() {
-        SqlToken place = peek();
+        Token place = peek();
         String name = name();
         if (!NAME.matcher(name).matches() || name.startsWith("pg_") || name.equals("information_schema")) {
             throw SqlError.in(
@@ -126,14 +126,14 @@ final class DirectiveParser {
     }
 
     private String name() {
-        if (at >= tokens.size() || !peek().isIdentifier()) {
+        if (at >= tokens.size() || !peek().isLabel()) {
             throw unexpected("a name");
         }
         return tokens.get(at++).value();
     }
 
     private boolean isAtString() {
-        return at < tokens.size() && peek().kind() == SqlToken.Kind.STRING;
+        return at < tokens.size() && peek().kind() == Token.Kind.STRING;
     }
 
     private String string() {
@@ -145,9 +145,7 @@ final class DirectiveParser {
 
     private boolean take(String... words) {
         for (int i = 0; i < words.length; i++) {
-            if (at + i >= tokens.size()
-                    || !(tokens.get(at + i).isWord(words[i])
-                            || tokens.get(at + i).isSymbol(words[i]))) {
+            if (at + i >= tokens.size() || !tokens.get(at + i).is(words[i])) {
                 return false;
             }
         }
@@ -161,12 +159,12 @@ final class DirectiveParser {
         }
     }
 
-    private SqlToken peek() {
+    private Token peek() {
         return tokens.get(Math.min(at, tokens.size() - 1));
     }
 
     private SqlError unexpected(String expected) {
-        String found = peek().kind() == SqlToken.Kind.STRING ? "a string" : "'" + peek().text() + "'";
+        String found = peek().kind() == Token.Kind.STRING ? "a string" : "'" + peek().text() + "'";
         return SqlError.in(
                 statement,
                 peek(),

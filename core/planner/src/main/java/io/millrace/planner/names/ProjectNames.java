@@ -3,13 +3,13 @@ package io.millrace.planner.names;
 import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
 import io.millrace.plan.spec.KafkaDefaults;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.planner.text.StatementNames.Name;
@@ -107,7 +107,7 @@ public record ProjectNames(
     }
 
     private static boolean creates(SqlStatement statement) {
-        return statement.tokens().get(0).isWord("CREATE");
+        return statement.tokens().get(0).is("CREATE");
     }
 
     private Optional<String> created(Written subject, SearchPath path) {
@@ -184,7 +184,7 @@ public record ProjectNames(
     }
 
     void check(Directive directive, SqlStatement statement) {
-        SqlToken first = statement.tokens().get(0);
+        Token first = statement.tokens().get(0);
         if (directive instanceof Directive.DropSchema) {
             throw SqlError.in(statement, first, "A schema cannot be dropped here", "Remove its CREATE SCHEMA.");
 
@@ -223,7 +223,7 @@ public record ProjectNames(
         }
     }
 
-    private SqlError noSchema(SqlStatement statement, SqlToken place, String name) {
+    private SqlError noSchema(SqlStatement statement, Token place, String name) {
         return SqlError.in(
                 statement,
                 place,
@@ -275,12 +275,12 @@ public record ProjectNames(
     }
 
     /** A renamed object stays in its schema. */
-    private static Optional<SqlToken> newName(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+    private static Optional<Token> newName(SqlStatement statement) {
+        List<Token> tokens = statement.tokens();
         int last = tokens.size() - 1;
         return last > 2
-                        && tokens.get(last - 2).isWord("RENAME")
-                        && tokens.get(last - 1).isWord("TO")
+                        && tokens.get(last - 2).is("RENAME")
+                        && tokens.get(last - 1).is("TO")
                 ? Optional.of(tokens.get(last))
                 : Optional.empty();
     }
@@ -288,20 +288,18 @@ public record ProjectNames(
     /** Adds the options of a table's server, and the defaults. Its own options take precedence. */
     private void completeOptions(
             SqlStatement statement, SearchPath path, Map<String, String> variables, TokenReplacements edits) {
-        List<SqlToken> head = switch (statement.kind()) {
+        List<Token> head = switch (statement.kind()) {
             case CREATE_TABLE -> statement.tokens();
             case CREATE_TABLE_AS ->
-                statement.tokens().stream()
-                        .takeWhile(token -> !token.isWord("AS"))
-                        .toList();
+                statement.tokens().stream().takeWhile(token -> !token.is("AS")).toList();
             default -> List.of();
         };
         Map<String, String> options = new HashMap<>();
         Map<String, Integer> places = new HashMap<>();
         for (int at = 0; at + 2 < head.size(); at++) {
-            if (head.get(at).kind() == SqlToken.Kind.STRING
-                    && head.get(at + 1).isSymbol("=")
-                    && head.get(at + 2).kind() == SqlToken.Kind.STRING) {
+            if (head.get(at).kind() == Token.Kind.STRING
+                    && head.get(at + 1).is("=")
+                    && head.get(at + 2).kind() == Token.Kind.STRING) {
                 options.put(head.get(at).value(), head.get(at + 2).value());
                 places.put(head.get(at).value(), at);
             }
@@ -310,7 +308,7 @@ public record ProjectNames(
         if (key == null) {
             return;
         }
-        SqlToken value = head.get(key + 2);
+        Token value = head.get(key + 2);
         boolean hasServer = !options.containsKey(CONNECTOR);
         Map<String, String> added = new LinkedHashMap<>(hasServer ? server(statement, value, value.value()) : Map.of());
         added.keySet().removeAll(options.keySet());
@@ -321,12 +319,12 @@ public record ProjectNames(
                 .ifPresent(table -> added.putAll(
                         KafkaDefaults.missing(table, options, variables.get(KafkaDefaults.BROKER_VARIABLE))));
         String text = added.entrySet().stream()
-                .map(option -> SqlToken.literal(option.getKey()) + " = " + SqlToken.literal(option.getValue()))
+                .map(option -> Token.literal(option.getKey()) + " = " + Token.literal(option.getValue()))
                 .collect(Collectors.joining(", "));
         if (hasServer) {
             edits.replace(statement, head.get(key), value, text);
         } else if (!added.isEmpty()) {
-            edits.replace(statement, value, value, SqlToken.literal(value.value()) + ", " + text);
+            edits.replace(statement, value, value, Token.literal(value.value()) + ", " + text);
         }
     }
 
@@ -336,14 +334,14 @@ public record ProjectNames(
 
     private static boolean hasLike(SqlStatement statement) {
         return statement.kind() == StatementKind.CREATE_TABLE
-                && statement.tokens().stream().anyMatch(token -> token.isWord("LIKE"));
+                && statement.tokens().stream().anyMatch(token -> token.is("LIKE"));
     }
 
     /** Where the file of a resolved table could name its topic, if that is the table's name by default. */
     public static OptionalInt placeOfDefaultTopic(Definitions.Definition table) {
         SqlStatement create = table.create();
-        SqlToken connector = create.optionValue(CONNECTOR).orElse(null);
-        SqlToken topic = create.optionValue(KafkaDefaults.TOPIC).orElse(null);
+        Token connector = create.optionValue(CONNECTOR).orElse(null);
+        Token topic = create.optionValue(KafkaDefaults.TOPIC).orElse(null);
         return connector != null
                         && topic != null
                         && topic.value().equals(table.place().name().text())
@@ -353,7 +351,7 @@ public record ProjectNames(
                 : OptionalInt.empty();
     }
 
-    private Map<String, String> server(SqlStatement statement, SqlToken place, String name) {
+    private Map<String, String> server(SqlStatement statement, Token place, String name) {
         Map<String, String> options = servers.get(name);
         if (options == null || !options.containsKey(CONNECTOR)) {
             throw SqlError.in(

@@ -1,7 +1,7 @@
 package io.millrace.planner.names;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.planner.text.StatementNames.Written;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Finds the unqualified names that stand where PostgreSQL's syntax has a type. */
 public final class TypePlaces {
     private final SqlStatement statement;
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
 
     private TypePlaces(SqlStatement statement) {
         this.statement = statement;
@@ -30,12 +30,12 @@ public final class TypePlaces {
         List<Written> found = new ArrayList<>();
         Deque<Integer> open = new ArrayDeque<>();
         for (int at = 0; at < tokens.size(); at++) {
-            SqlToken token = tokens.get(at);
-            if (token.isSymbol("(")) {
+            Token token = tokens.get(at);
+            if (token.is("(")) {
                 open.push(at);
-            } else if (token.isSymbol(")")) {
+            } else if (token.is(")")) {
                 open.poll();
-            } else if (token.isIdentifier() && !is(at - 1, ".") && !is(at + 1, ".") && isType(at, open)) {
+            } else if (token.isLabel() && !is(at - 1, ".") && !is(at + 1, ".") && isType(at, open)) {
                 found.add(new Written(StatementNames.Kind.TYPE, List.of(token.value()), token, token));
             }
         }
@@ -44,7 +44,7 @@ public final class TypePlaces {
 
     private boolean isType(int at, Deque<Integer> open) {
         if (is(at - 1, "::", "RETURNS", "COLLATE")
-                || (at + 1 < tokens.size() && tokens.get(at + 1).kind() == SqlToken.Kind.STRING)) {
+                || (at + 1 < tokens.size() && tokens.get(at + 1).kind() == Token.Kind.STRING)) {
             return true;
         } else if (is(at - 1, "AS")) {
             return open.isEmpty() ? statement.kind() == StatementKind.CREATE_TYPE : is(open.element() - 1, "CAST");

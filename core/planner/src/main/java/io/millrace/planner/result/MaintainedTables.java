@@ -3,10 +3,11 @@ package io.millrace.planner.result;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.spec.WatermarkDeclaration;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ public final class MaintainedTables {
             }
         }
         if (table.eventTime() != null) {
-            elements.add("WATERMARK FOR " + SqlToken.quoted(table.eventTime()) + " AS SOURCE_WATERMARK()");
+            elements.add("WATERMARK FOR " + SqlDialect.FLINK.quoted(table.eventTime()) + " AS SOURCE_WATERMARK()");
         }
         if (!table.primaryKey().isEmpty()) {
             elements.add("PRIMARY KEY (" + quoted(table.primaryKey()) + ") NOT ENFORCED");
@@ -93,9 +94,9 @@ public final class MaintainedTables {
 
     private static String path(PlannedTable table) {
         return table.identifier().equals(Definitions.DEFAULT_PATH + table.name())
-                ? SqlToken.quoted(table.name())
+                ? SqlDialect.FLINK.quoted(table.name())
                 : List.of(table.identifier().split("\\.", 3)).stream()
-                        .map(SqlToken::quoted)
+                        .map(SqlDialect.FLINK::quoted)
                         .collect(Collectors.joining("."));
     }
 
@@ -106,7 +107,8 @@ public final class MaintainedTables {
 
     private static String definition(PlannedTable.Column column, boolean isKey) {
         String type = type(column);
-        return SqlToken.quoted(column.name()) + " " + type + (isKey && !type.endsWith(" NOT NULL") ? " NULL" : "");
+        return SqlDialect.FLINK.quoted(column.name()) + " " + type
+                + (isKey && !type.endsWith(" NOT NULL") ? " NULL" : "");
     }
 
     private static Map<String, String> optionsOfReaders(PlannedTable table) {
@@ -117,7 +119,7 @@ public final class MaintainedTables {
 
     private static String options(PlannedTable table) {
         return optionsOfReaders(table).entrySet().stream()
-                .map(option -> SqlToken.literal(option.getKey()) + " = " + SqlToken.literal(option.getValue()))
+                .map(option -> Token.literal(option.getKey()) + " = " + Token.literal(option.getValue()))
                 .collect(Collectors.joining(", "));
     }
 
@@ -128,6 +130,6 @@ public final class MaintainedTables {
     }
 
     public static String quoted(List<String> names) {
-        return names.stream().map(SqlToken::quoted).collect(Collectors.joining(", "));
+        return names.stream().map(SqlDialect.FLINK::quoted).collect(Collectors.joining(", "));
     }
 }

@@ -2,10 +2,10 @@ package io.millrace.planner.tables;
 
 import io.millrace.data.MillraceException;
 import io.millrace.plan.InferredTable;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.util.HashMap;
 import java.util.List;
@@ -15,43 +15,42 @@ import java.util.Optional;
 /** A {@code CREATE TABLE} that has options but no columns, at most a watermark or a key. Its columns may be inferred from its data. */
 public final class ColumnlessTable {
     private final SqlStatement statement;
-    private final SqlToken name;
+    private final Token name;
 
     /** The parenthesis before the watermark or key; the name where there is none. */
-    private final SqlToken opening;
+    private final Token opening;
 
     private final Map<String, String> options = new HashMap<>();
 
-    private ColumnlessTable(SqlStatement statement, SqlToken name, SqlToken opening) {
+    private ColumnlessTable(SqlStatement statement, Token name, Token opening) {
         this.statement = statement;
         this.name = name;
         this.opening = opening;
     }
 
     public static Optional<ColumnlessTable> of(SqlStatement statement) {
-        SqlToken name = statement.kind() != StatementKind.CREATE_TABLE
+        Token name = statement.kind() != StatementKind.CREATE_TABLE
                 ? null
                 : statement.pathAfter("TABLE").map(SqlStatement.Path::last).orElse(null);
-        List<SqlToken> tokens = statement.tokens();
-        if (name == null || tokens.stream().anyMatch(token -> token.isWord("LIKE"))) {
+        List<Token> tokens = statement.tokens();
+        if (name == null || tokens.stream().anyMatch(token -> token.is("LIKE"))) {
             return Optional.empty();
         }
         int at = tokens.indexOf(name) + 1;
-        boolean hasList = at < tokens.size() && tokens.get(at).isSymbol("(");
+        boolean hasList = at < tokens.size() && tokens.get(at).is("(");
         ColumnlessTable table = new ColumnlessTable(statement, name, hasList ? tokens.get(at) : name);
         for (int depth = 0; hasList && at + 1 < tokens.size(); at++) {
-            SqlToken token = tokens.get(at);
-            depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
-            SqlToken next = tokens.get(at + 1);
-            boolean startsElement = depth == 1 && (token.equals(table.opening) || token.isSymbol(","));
-            if (startsElement && !next.isWord("WATERMARK") && !next.isWord("PRIMARY")) {
+            Token token = tokens.get(at);
+            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
+            Token next = tokens.get(at + 1);
+            boolean startsElement = depth == 1 && (token.equals(table.opening) || token.is(","));
+            if (startsElement && !next.is("WATERMARK") && !next.is("PRIMARY")) {
                 return Optional.empty();
             }
             hasList = depth > 0;
         }
         for (; at + 2 < tokens.size(); at++) {
-            if (tokens.get(at).kind() == SqlToken.Kind.STRING
-                    && tokens.get(at + 1).isSymbol("=")) {
+            if (tokens.get(at).kind() == Token.Kind.STRING && tokens.get(at + 1).is("=")) {
                 table.options.put(tokens.get(at).value(), tokens.get(at + 2).value());
             }
         }

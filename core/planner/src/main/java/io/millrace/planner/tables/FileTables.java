@@ -2,8 +2,8 @@ package io.millrace.planner.tables;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
-import io.millrace.planner.text.SqlToken;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ public interface FileTables {
 
         /** The statement in Flink's dialect. */
         public String statement() {
-            return "CREATE TABLE " + SqlToken.quoted(name) + " " + body + ";";
+            return "CREATE TABLE " + SqlDialect.FLINK.quoted(name) + " " + body + ";";
         }
     }
 

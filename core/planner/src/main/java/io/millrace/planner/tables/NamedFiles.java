@@ -4,11 +4,11 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.logical.FlinkEnvironment;
 import io.millrace.planner.postgres.catalog.DeclaredTable;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ public final class NamedFiles {
         if (names.isEmpty()) {
             return statement;
         }
-        Map<SqlToken, String> tables = new HashMap<>();
+        Map<Token, String> tables = new HashMap<>();
         Map<String, FileName> taken = new HashMap<>();
         for (FileName name : names) {
             List<String> path = pathOf(name.literal(), statement.dialect());
@@ -110,7 +110,7 @@ public final class NamedFiles {
         }
     }
 
-    private List<String> pathOf(SqlToken literal, SqlDialect dialect) {
+    private List<String> pathOf(Token literal, SqlDialect dialect) {
         String name = literal.text().substring(1, literal.text().length() - 1).replace('`', '_');
         Matcher parts = NAMED.matcher(name);
         return parts.matches() && (dialect == SqlDialect.POSTGRES || isNoKeyword(parts.group(2)))

@@ -1,8 +1,8 @@
 package io.millrace.planner.tables;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ public final class RetentionOption {
         return value(statement).isPresent();
     }
 
-    private static Optional<SqlToken> value(SqlStatement statement) {
+    private static Optional<Token> value(SqlStatement statement) {
         return statement.kind() == StatementKind.CREATE_TABLE || statement.kind() == StatementKind.CREATE_TABLE_AS
                 ? statement.optionValue(KEY).or(() -> statement.optionValue(KEY_OF_FEEDS))
                 : Optional.empty();
@@ -50,7 +50,7 @@ public final class RetentionOption {
         });
     }
 
-    private static SqlError invalid(SqlStatement statement, SqlToken value) {
+    private static SqlError invalid(SqlStatement statement, Token value) {
         return SqlError.in(
                 statement,
                 value,

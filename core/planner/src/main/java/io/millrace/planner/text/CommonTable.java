@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,10 +17,10 @@ import java.util.List;
 public record CommonTable(
         int with, boolean isInRecursiveClause, int name, int open, int close, int clauseEnd, int scopeEnd) {
     /** Those of a statement, each after all that it can read. */
-    public static List<CommonTable> in(List<SqlToken> tokens) {
+    public static List<CommonTable> in(List<Token> tokens) {
         List<CommonTable> tables = new ArrayList<>();
         for (int with = 0; with + 1 < tokens.size(); with++) {
-            if (tokens.get(with).isWord("WITH")) {
+            if (tokens.get(with).is("WITH")) {
                 addClause(tokens, with, tables);
             }
         }
@@ -27,15 +28,15 @@ public record CommonTable(
         return tables;
     }
 
-    private static void addClause(List<SqlToken> tokens, int with, List<CommonTable> tables) {
-        boolean isRecursive = tokens.get(with + 1).isWord("RECURSIVE");
+    private static void addClause(List<Token> tokens, int with, List<CommonTable> tables) {
+        boolean isRecursive = tokens.get(with + 1).is("RECURSIVE");
         List<int[]> found = new ArrayList<>();
         for (int name = with + (isRecursive ? 2 : 1);
-                name + 3 < tokens.size() && tokens.get(name).isIdentifier(); ) {
-            int as = tokens.get(name + 1).isSymbol("(") ? closing(tokens, name + 2) + 1 : name + 1;
+                name + 3 < tokens.size() && tokens.get(name).isLabel(); ) {
+            int as = tokens.get(name + 1).is("(") ? closing(tokens, name + 2) + 1 : name + 1;
             if (as + 1 >= tokens.size()
-                    || !tokens.get(as).isWord("AS")
-                    || !tokens.get(as + 1).isSymbol("(")) {
+                    || !tokens.get(as).is("AS")
+                    || !tokens.get(as + 1).is("(")) {
                 break;
             }
             int close = closing(tokens, as + 2);
@@ -43,7 +44,7 @@ public record CommonTable(
                 break;
             }
             found.add(new int[] {name, as + 1, close});
-            name = tokens.get(close + 1).isSymbol(",") ? close + 2 : tokens.size();
+            name = tokens.get(close + 1).is(",") ? close + 2 : tokens.size();
         }
         for (int[] table : found) {
             tables.add(new CommonTable(
@@ -58,10 +59,10 @@ public record CommonTable(
     }
 
     /** The parenthesis that closes the one which is open at a token; the number of tokens if there is none. */
-    public static int closing(List<SqlToken> tokens, int from) {
+    public static int closing(List<Token> tokens, int from) {
         int depth = 0;
         for (int at = from; at < tokens.size(); at++) {
-            depth += tokens.get(at).isSymbol("(") ? 1 : tokens.get(at).isSymbol(")") ? -1 : 0;
+            depth += tokens.get(at).is("(") ? 1 : tokens.get(at).is(")") ? -1 : 0;
             if (depth < 0) {
                 return at;
             }
@@ -70,9 +71,9 @@ public record CommonTable(
     }
 
     /** The names in parentheses after its own; empty if there are none. */
-    public List<SqlToken> columns(List<SqlToken> tokens) {
+    public List<Token> columns(List<Token> tokens) {
         return tokens.subList(name + 1, open - 1).stream()
-                .filter(SqlToken::isIdentifier)
+                .filter(Token::isLabel)
                 .toList();
     }
 

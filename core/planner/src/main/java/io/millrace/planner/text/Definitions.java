@@ -1,6 +1,7 @@
 package io.millrace.planner.text;
 
 import io.millrace.plan.postgres.collation.Collation;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.StatementNames.Mention;
 import io.millrace.planner.text.StatementNames.Name;
 import java.util.ArrayDeque;
@@ -213,16 +214,16 @@ public final class Definitions {
     public List<Mention> needs(SqlStatement statement) {
         Map<Name, Mention> found = new LinkedHashMap<>();
         if (!types.isEmpty() && statement.dialect() == SqlDialect.POSTGRES) {
-            for (SqlToken token : statement.tokens()) {
+            for (Token token : statement.tokens()) {
                 boolean isBody = statement.kind() == StatementKind.CREATE_FUNCTION
-                        && token.kind() == SqlToken.Kind.STRING
+                        && token.kind() == Token.Kind.STRING
                         && !statement.isPythonFunction();
                 List<String> words = isBody
                         ? types.keySet().stream()
                                 .sorted()
                                 .filter(token.value()::contains)
                                 .toList()
-                        : token.isIdentifier() ? List.of(unqualified(token.value())) : List.of();
+                        : token.isLabel() ? List.of(unqualified(token.value())) : List.of();
                 words.stream()
                         .flatMap(word -> types.getOrDefault(word, Set.of()).stream())
                         .forEach(name -> found.computeIfAbsent(

@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.StatementNames.Mention;
 import io.millrace.planner.text.StatementNames.Name;
 import java.util.HashMap;
@@ -21,13 +22,13 @@ public final class EditableSyntax {
     /** Whether a statement creates a table from a list of columns and nothing else but a comment. */
     public static boolean isPlainTable(SqlStatement statement) {
         if (statement.kind() != StatementKind.CREATE_TABLE
-                || !statement.tokens().get(1).isWord("TABLE")) {
+                || !statement.tokens().get(1).is("TABLE")) {
             return false;
         }
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         int open = 0;
-        while (open < tokens.size() && !tokens.get(open).isSymbol("(")) {
-            if (tokens.get(open).isWord("WITH") || tokens.get(open).isWord("LIKE")) {
+        while (open < tokens.size() && !tokens.get(open).is("(")) {
+            if (tokens.get(open).is("WITH") || tokens.get(open).is("LIKE")) {
                 return false;
             }
             open++;
@@ -35,7 +36,7 @@ public final class EditableSyntax {
         int end = afterParentheses(tokens, open);
         return open < tokens.size()
                 && (end == tokens.size()
-                        || (end == tokens.size() - 2 && tokens.get(end).isWord("COMMENT")));
+                        || (end == tokens.size() - 2 && tokens.get(end).is("COMMENT")));
     }
 
     public static boolean isEditable(SqlStatement statement) {
@@ -74,27 +75,27 @@ public final class EditableSyntax {
 
     /** An editable table's definition with the {@code NOT ENFORCED} that Flink requires. */
     public static SqlStatement asTemplate(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         int end = endOfKey(tokens);
-        boolean hasMode = tokens.subList(end, Math.min(end + 2, tokens.size())).stream()
-                .anyMatch(token -> token.isWord("ENFORCED"));
+        boolean hasMode =
+                tokens.subList(end, Math.min(end + 2, tokens.size())).stream().anyMatch(token -> token.is("ENFORCED"));
         return hasMode ? statement : statement.withInserted(tokens.get(end - 1).end(), " NOT ENFORCED");
     }
 
     /** The index of the token after {@code PRIMARY KEY} and its columns; -1 if there is no key. */
-    private static int endOfKey(List<SqlToken> tokens) {
+    private static int endOfKey(List<Token> tokens) {
         for (int i = 0; i + 2 < tokens.size(); i++) {
-            if (tokens.get(i).isWord("PRIMARY") && tokens.get(i + 1).isWord("KEY")) {
-                return tokens.get(i + 2).isSymbol("(") ? afterParentheses(tokens, i + 2) : i + 2;
+            if (tokens.get(i).is("PRIMARY") && tokens.get(i + 1).is("KEY")) {
+                return tokens.get(i + 2).is("(") ? afterParentheses(tokens, i + 2) : i + 2;
             }
         }
         return -1;
     }
 
-    private static int afterParentheses(List<SqlToken> tokens, int open) {
+    private static int afterParentheses(List<Token> tokens, int open) {
         int depth = 0;
         for (int i = open; i < tokens.size(); i++) {
-            depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;
+            depth += tokens.get(i).is("(") ? 1 : tokens.get(i).is(")") ? -1 : 0;
             if (depth == 0) {
                 return i + 1;
             }

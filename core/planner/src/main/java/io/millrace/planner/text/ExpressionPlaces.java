@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,21 +19,21 @@ public final class ExpressionPlaces {
 
     /** Where the expression stands; empty if nowhere in these words, or in several places. */
     public Optional<SqlPosition> find(String expression) {
-        List<SqlToken> wanted = tokens(expression);
+        List<Token> wanted = tokens(expression);
         Optional<SqlPosition> found = find(essential(wanted));
         return found.isPresent() ? found : find(essential(withoutCasts(wanted)));
     }
 
-    private Optional<SqlPosition> find(List<SqlToken> wanted) {
+    private Optional<SqlPosition> find(List<Token> wanted) {
         if (wanted.size() < 2) {
             return Optional.empty(); // a word alone stands everywhere
         }
         List<SqlPosition> found = new ArrayList<>();
         for (SqlFile file : files) {
-            List<SqlToken> text = essential(tokens(file.text()));
+            List<Token> text = essential(tokens(file.text()));
             for (int at = 0; at + wanted.size() <= text.size(); at++) {
                 if (matches(text, at, wanted)) {
-                    SqlToken last = text.get(at + wanted.size() - 1);
+                    Token last = text.get(at + wanted.size() - 1);
                     found.add(SourceText.positionInFile(file, text.get(at).start(), last.end()));
                 }
             }
@@ -40,7 +41,7 @@ public final class ExpressionPlaces {
         return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
     }
 
-    private static boolean matches(List<SqlToken> text, int at, List<SqlToken> wanted) {
+    private static boolean matches(List<Token> text, int at, List<Token> wanted) {
         for (int i = 0; i < wanted.size(); i++) {
             if (!word(text.get(at + i)).equals(word(wanted.get(i)))) {
                 return false;
@@ -49,13 +50,11 @@ public final class ExpressionPlaces {
         return true;
     }
 
-    private static String word(SqlToken token) {
-        return token.kind() == SqlToken.Kind.STRING
-                ? token.text()
-                : token.value().toLowerCase(Locale.ROOT);
+    private static String word(Token token) {
+        return token.kind() == Token.Kind.STRING ? token.text() : token.value().toLowerCase(Locale.ROOT);
     }
 
-    private static List<SqlToken> tokens(String text) {
+    private static List<Token> tokens(String text) {
         try {
             return SqlLexer.tokens(text);
         } catch (SqlLexer.UnclosedException e) {
@@ -64,17 +63,17 @@ public final class ExpressionPlaces {
     }
 
     /** Without brackets, and without the table in {@code table.column}. */
-    private static List<SqlToken> essential(List<SqlToken> tokens) {
-        List<SqlToken> essential = new ArrayList<>();
-        for (SqlToken token : tokens) {
+    private static List<Token> essential(List<Token> tokens) {
+        List<Token> essential = new ArrayList<>();
+        for (Token token : tokens) {
             int last = essential.size() - 1;
-            if (token.isIdentifier()
+            if (token.isLabel()
                     && last > 0
-                    && essential.get(last).isSymbol(".")
-                    && essential.get(last - 1).isIdentifier()) {
+                    && essential.get(last).is(".")
+                    && essential.get(last - 1).isLabel()) {
                 essential.subList(last - 1, last + 1).clear();
             }
-            if (!token.isSymbol("(") && !token.isSymbol(")")) {
+            if (!token.is("(") && !token.is(")")) {
                 essential.add(token);
             }
         }
@@ -82,13 +81,13 @@ public final class ExpressionPlaces {
     }
 
     /** The planner adds casts where types differ: {@code CAST(x AS type)} is {@code (x)}. */
-    private static List<SqlToken> withoutCasts(List<SqlToken> tokens) {
-        List<SqlToken> others = new ArrayList<>();
+    private static List<Token> withoutCasts(List<Token> tokens) {
+        List<Token> others = new ArrayList<>();
         for (int i = 0; i < tokens.size(); i++) {
-            if (tokens.get(i).isWord("AS")) {
+            if (tokens.get(i).is("AS")) {
                 i = endOfType(tokens, i);
             }
-            if (!tokens.get(i).isWord("CAST")) {
+            if (!tokens.get(i).is("CAST")) {
                 others.add(tokens.get(i));
             }
         }
@@ -96,11 +95,11 @@ public final class ExpressionPlaces {
     }
 
     /** The bracket that closes a cast, whose type may have brackets of its own. */
-    private static int endOfType(List<SqlToken> tokens, int from) {
+    private static int endOfType(List<Token> tokens, int from) {
         int open = 0;
         for (int i = from; i < tokens.size(); i++) {
-            open += tokens.get(i).isSymbol("(") ? 1 : 0;
-            if (tokens.get(i).isSymbol(")") && open-- == 0) {
+            open += tokens.get(i).is("(") ? 1 : 0;
+            if (tokens.get(i).is(")") && open-- == 0) {
                 return i;
             }
         }

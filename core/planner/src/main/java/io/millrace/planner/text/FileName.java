@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
  * @param literal the string
  * @param options those of the hint behind it: {@code /*+ OPTIONS('csv.charset' = 'GBK') *}{@code /}
  */
-public record FileName(SqlToken literal, Map<String, String> options) {
+public record FileName(Token literal, Map<String, String> options) {
     private static final Set<String> END_OF_FROM = Set.of(
             "WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "OFFSET", "FETCH", "UNION", "INTERSECT", "EXCEPT");
 
@@ -35,30 +36,30 @@ public record FileName(SqlToken literal, Map<String, String> options) {
         return literal.value();
     }
 
-    public static List<FileName> in(List<SqlToken> tokens) {
+    public static List<FileName> in(List<Token> tokens) {
         List<FileName> names = new ArrayList<>();
         Deque<Level> levels = new ArrayDeque<>();
         levels.push(new Level());
         for (int i = 0; i < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
+            Token token = tokens.get(i);
             Level level = levels.element();
-            if (token.isSymbol("(")) {
+            if (token.is("(")) {
                 Level inner = new Level();
                 inner.isInFrom = level.isInFrom && isBeforeTable(tokens, i);
                 inner.isQuery = inner.isInFrom;
                 levels.push(inner);
-            } else if (token.isSymbol(")") && levels.size() > 1) {
+            } else if (token.is(")") && levels.size() > 1) {
                 levels.pop();
-            } else if (token.isWord("SELECT")) {
+            } else if (token.is("SELECT")) {
                 level.isQuery = true;
                 level.isInFrom = false;
-            } else if (token.isWord("VALUES")) {
+            } else if (token.is("VALUES")) {
                 level.isInFrom = false;
-            } else if (token.isWord("FROM")) {
-                level.isInFrom = level.isQuery && !(i > 0 && tokens.get(i - 1).isWord("DISTINCT"));
-            } else if (level.isInFrom && END_OF_FROM.stream().anyMatch(token::isWord)) {
+            } else if (token.is("FROM")) {
+                level.isInFrom = level.isQuery && !(i > 0 && tokens.get(i - 1).is("DISTINCT"));
+            } else if (level.isInFrom && END_OF_FROM.stream().anyMatch(token::is)) {
                 level.isInFrom = false;
-            } else if (token.kind() == SqlToken.Kind.STRING
+            } else if (token.kind() == Token.Kind.STRING
                     && (level.isInFrom ? isBeforeTable(tokens, i) : isAskedFor(tokens, i))) {
                 names.add(new FileName(token, options(tokens, i + 1)));
             }
@@ -67,8 +68,8 @@ public record FileName(SqlToken literal, Map<String, String> options) {
     }
 
     /** Adds the tokens of the hints behind file names, which PostgreSQL's lexer has skipped as comments. */
-    static List<SqlToken> withHints(List<SqlToken> tokens, String text) {
-        List<SqlToken> all = new ArrayList<>(tokens);
+    static List<Token> withHints(List<Token> tokens, String text) {
+        List<Token> all = new ArrayList<>(tokens);
         for (FileName name : in(tokens)) {
             Matcher hint = HINT.matcher(text).region(name.literal().end(), text.length());
             if (hint.lookingAt()) {
@@ -79,42 +80,42 @@ public record FileName(SqlToken literal, Map<String, String> options) {
     }
 
     /** The reverse, for PostgreSQL's parsers. */
-    static List<SqlToken> withoutHints(List<SqlToken> tokens) {
-        List<SqlToken> others = new ArrayList<>();
+    static List<Token> withoutHints(List<Token> tokens) {
+        List<Token> others = new ArrayList<>();
         boolean isInHint = false;
-        for (SqlToken token : tokens) {
-            isInHint |= token.isSymbol("/*+");
+        for (Token token : tokens) {
+            isInHint |= token.is("/*+");
             if (!isInHint) {
                 others.add(token);
             }
-            isInHint &= !token.isSymbol("*/");
+            isInHint &= !token.is("*/");
         }
         return others;
     }
 
     /** Whether what stands at {@code index} in a FROM clause is a table. */
-    private static boolean isBeforeTable(List<SqlToken> tokens, int index) {
-        SqlToken before = tokens.get(index - 1);
-        return before.isWord("FROM") || before.isWord("JOIN") || before.isSymbol(",") || before.isSymbol("(");
+    private static boolean isBeforeTable(List<Token> tokens, int index) {
+        Token before = tokens.get(index - 1);
+        return before.is("FROM") || before.is("JOIN") || before.is(",") || before.is("(");
     }
 
     /** {@code DESCRIBE 'file'}, {@code SHOW CREATE TABLE 'file'} and the argument of a window function, {@code TABLE 'file'}. */
-    private static boolean isAskedFor(List<SqlToken> tokens, int index) {
+    private static boolean isAskedFor(List<Token> tokens, int index) {
         if (index == 1) {
-            return tokens.get(0).isWord("DESCRIBE") || tokens.get(0).isWord("DESC");
+            return tokens.get(0).is("DESCRIBE") || tokens.get(0).is("DESC");
         }
         return index > 1
-                && tokens.get(index - 1).isWord("TABLE")
-                && (tokens.get(0).isWord("SHOW") || tokens.get(index - 2).isSymbol("("));
+                && tokens.get(index - 1).is("TABLE")
+                && (tokens.get(0).is("SHOW") || tokens.get(index - 2).is("("));
     }
 
-    private static Map<String, String> options(List<SqlToken> tokens, int from) {
+    private static Map<String, String> options(List<Token> tokens, int from) {
         Map<String, String> options = new LinkedHashMap<>();
         if (from + 1 < tokens.size()
-                && tokens.get(from).isSymbol("/*+")
-                && tokens.get(from + 1).isWord("OPTIONS")) {
-            for (int i = from + 2; i + 2 < tokens.size() && !tokens.get(i).isSymbol("*/"); i++) {
-                if (tokens.get(i + 1).isSymbol("=")) {
+                && tokens.get(from).is("/*+")
+                && tokens.get(from + 1).is("OPTIONS")) {
+            for (int i = from + 2; i + 2 < tokens.size() && !tokens.get(i).is("*/"); i++) {
+                if (tokens.get(i + 1).is("=")) {
                     options.put(tokens.get(i).value(), tokens.get(i + 2).value());
                 }
             }

@@ -64,9 +64,7 @@ public final class FileSchema {
 
     /** The tokens of a statement in PostgreSQL's dialect, as its parsers take them. */
     public static List<Token> tokensOf(SqlStatement statement) {
-        return FileName.withoutHints(statement.tokens()).stream()
-                .map(token -> new Token(Token.Kind.valueOf(token.kind().name()), token.text(), token.start()))
-                .toList();
+        return FileName.withoutHints(statement.tokens());
     }
 
     public List<SqlStatement> statements() {
@@ -109,12 +107,12 @@ public final class FileSchema {
                 .orElse(name);
     }
 
-    private void followPath(List<SqlToken> tokens) {
-        if (tokens.size() > 1 && tokens.get(1).isWord(SearchPath.SETTING)) {
+    private void followPath(List<Token> tokens) {
+        if (tokens.size() > 1 && tokens.get(1).is(SearchPath.SETTING)) {
             path = SearchPath.of(tokens.stream()
                     .skip(3)
-                    .filter(token -> !token.isSymbol(",") && !token.isWord("default"))
-                    .map(SqlToken::value)
+                    .filter(token -> !token.is(",") && !token.is("default"))
+                    .map(Token::value)
                     .toList());
         }
     }
@@ -125,8 +123,8 @@ public final class FileSchema {
         if (statement.dialect() == SqlDialect.POSTGRES && statement.kind() != StatementKind.CREATE_FUNCTION) {
             parsed = SchemaParser.parse(tokensOf(statement)).orElse(null);
         } else if (statement.tokens().size() > 1
-                && statement.tokens().get(0).isWord("CREATE")
-                && statement.tokens().get(1).isWord("INDEX")) {
+                && statement.tokens().get(0).is("CREATE")
+                && statement.tokens().get(1).is("INDEX")) {
             parsed = SchemaParser.parse(ofFlinkIndex(statement.tokens())).orElse(null);
         }
         if (parsed == null) {
@@ -162,28 +160,25 @@ public final class FileSchema {
     }
 
     /** Flink has no {@code CREATE INDEX}, so it is PostgreSQL's with Flink's names, which keep their case. */
-    private static List<Token> ofFlinkIndex(List<SqlToken> tokens) {
+    private static List<Token> ofFlinkIndex(List<Token> tokens) {
         List<Token> all = new ArrayList<>();
         boolean isInKeys = false;
         for (int i = 0; i < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
+            Token token = tokens.get(i);
             String word = token.text().toLowerCase(Locale.ROOT);
-            boolean isKeyword = token.kind() == SqlToken.Kind.WORD
+            boolean isKeyword = token.kind() == Token.Kind.WORD
                     && (INDEX_WORDS.contains(word)
                             || (isInKeys
                                     && i + 1 < tokens.size()
-                                    && tokens.get(i + 1).isSymbol("(")));
+                                    && tokens.get(i + 1).is("(")));
             all.add(
-                    token.isIdentifier() && !isKeyword
+                    token.isLabel() && !isKeyword
                             ? new Token(
                                     Token.Kind.QUOTED_IDENTIFIER,
                                     SqlDialect.POSTGRES.quoted(token.value()),
                                     token.start())
-                            : new Token(
-                                    Token.Kind.valueOf(token.kind().name()),
-                                    isKeyword ? word : token.text(),
-                                    token.start()));
-            isInKeys |= token.isSymbol("(");
+                            : new Token(token.kind(), isKeyword ? word : token.text(), token.start()));
+            isInKeys |= token.is("(");
         }
         return all;
     }
@@ -288,12 +283,12 @@ public final class FileSchema {
     private void rewrite(Table table) {
         SqlStatement written = table.written;
         StringBuilder text = new StringBuilder();
-        List<SqlToken> tokens = new ArrayList<>();
+        List<Token> tokens = new ArrayList<>();
         List<SourceText.Replacement> places = new ArrayList<>();
         for (Token token : table.definition.tokens(written.end())) {
             int start = text.length();
             text.append(token.text()).append(' ');
-            tokens.add(new SqlToken(SqlToken.Kind.valueOf(token.kind().name()), token.text(), start));
+            tokens.add(new Token(token.kind(), token.text(), start));
             places.add(new SourceText.Replacement(
                     written.source().fileOffset(token.start(), false),
                     written.source().fileOffset(token.at().end(), true),

@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,7 +28,7 @@ final class FlinkSpellings {
 
     /** @param offset of the error in the text, which may have several statements */
     static Optional<String> hint(String text, int offset) {
-        List<SqlToken> statement = statementAt(text, offset);
+        List<Token> statement = statementAt(text, offset);
         for (int i = 0; i + 1 < statement.size(); i++) {
             Optional<String> spelling = spelling(statement.subList(i, statement.size()), offset);
             if (spelling.isPresent()) {
@@ -40,10 +41,10 @@ final class FlinkSpellings {
     }
 
     /** Ends with a semicolon. Empty if Flink could not read the text either. */
-    private static List<SqlToken> statementAt(String text, int offset) {
+    private static List<Token> statementAt(String text, int offset) {
         String ended = text + "\n;";
         try {
-            List<SqlToken> tokens = SqlLexer.statement(ended, 0);
+            List<Token> tokens = SqlLexer.statement(ended, 0);
             while (!tokens.isEmpty() && tokens.get(tokens.size() - 1).end() <= offset) {
                 tokens = SqlLexer.statement(ended, tokens.get(tokens.size() - 1).end());
             }
@@ -54,22 +55,22 @@ final class FlinkSpellings {
     }
 
     /** A word that can also be a name counts only where the error is. */
-    private static Optional<String> spelling(List<SqlToken> rest, int offset) {
-        SqlToken token = rest.get(0);
-        SqlToken next = rest.get(1);
-        String word = token.kind() == SqlToken.Kind.WORD ? token.text().toUpperCase(Locale.ROOT) : "";
+    private static Optional<String> spelling(List<Token> rest, int offset) {
+        Token token = rest.get(0);
+        Token next = rest.get(1);
+        String word = token.kind() == Token.Kind.WORD ? token.text().toUpperCase(Locale.ROOT) : "";
         boolean isAtError = token.start() == offset;
-        if (token.kind() == SqlToken.Kind.QUOTED_IDENTIFIER) {
+        if (token.kind() == Token.Kind.QUOTED_IDENTIFIER) {
             return Optional.of("A name in backticks");
-        } else if (isAtError && (TYPES.contains(word) || (FUNCTIONS.contains(word) && next.isSymbol("(")))) {
+        } else if (isAtError && (TYPES.contains(word) || (FUNCTIONS.contains(word) && next.is("(")))) {
             return Optional.of(word);
-        } else if (GENERIC_TYPES.contains(word) && next.isSymbol("<") && next.start() == token.end()) {
+        } else if (GENERIC_TYPES.contains(word) && next.is("<") && next.start() == token.end()) {
             return Optional.of(word + "<…>");
-        } else if (word.equals("NOT") && next.isWord("ENFORCED") && isAtError) {
+        } else if (word.equals("NOT") && next.is("ENFORCED") && isAtError) {
             return Optional.of("NOT ENFORCED");
         } else if (word.equals("QUALIFY") && (isAtError || next.start() == offset)) {
             return Optional.of(word);
-        } else if (word.equals("TABLE") && rest.size() > 3 && rest.get(3).isWord("DESCRIPTOR")) {
+        } else if (word.equals("TABLE") && rest.size() > 3 && rest.get(3).is("DESCRIPTOR")) {
             return Optional.of("TABLE with DESCRIPTOR");
         }
         return Optional.empty();

@@ -5,6 +5,7 @@ import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.planner.postgres.catalog.FunctionMatch;
 import io.millrace.planner.postgres.catalog.SqlFunction;
+import io.millrace.planner.postgres.lexer.Lexer;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.syntax.FunctionQuery;
 import io.millrace.planner.postgres.syntax.Statement;
@@ -44,7 +45,7 @@ public final class FunctionBodies {
         Statement.CreateFunction definition = function.definition();
         Set<StatementNames.Name> names = new LinkedHashSet<>();
         for (StatementNames.Written use : StatementNames.writtenUses(
-                statement, SqlDialect.postgresTokens(definition.query().sql(), 0))) {
+                statement, Lexer.statement(definition.query().sql(), 0))) {
             function.meanings(use.path()).forEach(name -> names.add(StatementNames.Name.of(use.kind(), name)));
         }
         append(definition.types(), definition.result()).stream()

@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,9 +16,9 @@ public final class MaterializedSyntax {
     private static final Set<String> FRESHNESS_UNITS = Set.of("SECOND", "MINUTE", "HOUR", "DAY");
 
     private final SqlStatement statement;
-    private final List<SqlToken> tokens;
-    private final Map<SqlToken, String> replaced = new HashMap<>();
-    private final List<SqlToken> viewColumns = new ArrayList<>();
+    private final List<Token> tokens;
+    private final Map<Token, String> replaced = new HashMap<>();
+    private final List<Token> viewColumns = new ArrayList<>();
     private boolean replaces;
     private boolean ifNotExists;
     private int at = 1;
@@ -28,7 +29,7 @@ public final class MaterializedSyntax {
         this.tokens = statement.tokens();
         boolean isView = readKind();
         readName(isView);
-        if (current().isSymbol("(")) {
+        if (current().is("(")) {
             if (isView) {
                 readViewColumns();
             } else {
@@ -40,11 +41,11 @@ public final class MaterializedSyntax {
 
     /** {@code DROP MATERIALIZED TABLE} and {@code DROP MATERIALIZED VIEW} as {@code DROP TABLE}; any other statement as it is. */
     public static SqlStatement asDropTable(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         boolean matches = statement.kind() == StatementKind.DROP
                 && tokens.size() > 3
-                && tokens.get(1).isWord("MATERIALIZED")
-                && (tokens.get(2).isWord("TABLE") || tokens.get(2).isWord("VIEW"));
+                && tokens.get(1).is("MATERIALIZED")
+                && (tokens.get(2).is("TABLE") || tokens.get(2).is("VIEW"));
         return matches
                 ? statement.with(
                         Map.of(tokens.get(1), padded("TABLE", tokens.get(1)), tokens.get(2), padded("", tokens.get(2))))
@@ -56,7 +57,7 @@ public final class MaterializedSyntax {
     }
 
     /** The names that a materialized view gives to the columns of its query, by position; empty if it gives none. */
-    public List<SqlToken> viewColumns() {
+    public List<Token> viewColumns() {
         return viewColumns;
     }
 
@@ -70,23 +71,23 @@ public final class MaterializedSyntax {
     }
 
     private boolean readKind() {
-        SqlToken verb = null;
-        if (current().isWord("OR")) {
+        Token verb = null;
+        if (current().is("OR")) {
             blank();
             verb = blank();
             replaces = true;
         }
-        if (!current().isWord("MATERIALIZED")) {
+        if (!current().is("MATERIALIZED")) {
             throw error(current(), "A materialized table or view cannot be " + upper(current()), "Remove this word.");
         }
         replaced.put(current(), padded("TABLE", current()));
         at++;
-        boolean isView = current().isWord("VIEW");
-        if (!isView && !current().isWord("TABLE")) {
+        boolean isView = current().is("VIEW");
+        if (!isView && !current().is("TABLE")) {
             throw unexpected("TABLE or VIEW");
         }
         String expected = isView ? "REPLACE" : "ALTER";
-        if (verb != null && !verb.isWord(expected)) {
+        if (verb != null && !verb.is(expected)) {
             throw error(
                     verb,
                     "'" + verb.text() + "' is not expected here",
@@ -97,7 +98,7 @@ public final class MaterializedSyntax {
     }
 
     private void readName(boolean isView) {
-        if (current().isWord("IF")) {
+        if (current().is("IF")) {
             if (replaces) {
                 throw error(
                         current(),
@@ -109,11 +110,11 @@ public final class MaterializedSyntax {
             expect("EXISTS");
             ifNotExists = true;
         }
-        if (!current().isIdentifier() || current().isWord("AS")) {
+        if (!current().isLabel() || current().is("AS")) {
             throw unexpected("a name");
         }
         at++;
-        while (current().isSymbol(".")) {
+        while (current().is(".")) {
             at += 2;
         }
     }
@@ -121,7 +122,7 @@ public final class MaterializedSyntax {
     private void readViewColumns() {
         do {
             blank();
-            if (!current().isIdentifier()) {
+            if (!current().isLabel()) {
                 throw unexpected("the name of a column");
             }
             String name = current().value();
@@ -129,8 +130,8 @@ public final class MaterializedSyntax {
                 throw error(current(), "Column '" + name + "' is named twice", "Give each column its own name.");
             }
             viewColumns.add(blank());
-        } while (current().isSymbol(","));
-        if (!current().isSymbol(")")) {
+        } while (current().is(","));
+        if (!current().is(")")) {
             throw unexpected("',' or ')'; the columns of a materialized view have the types of its query");
         }
         blank();
@@ -139,48 +140,48 @@ public final class MaterializedSyntax {
     private void readTableColumns() {
         int depth = 0;
         do {
-            SqlToken token = current();
-            SqlToken before = tokens.get(at - 1);
-            boolean beginsElement = before.isSymbol("(") || before.isSymbol(",");
-            if (depth == 1 && beginsElement && token.isWord("WATERMARK")) {
+            Token token = current();
+            Token before = tokens.get(at - 1);
+            boolean beginsElement = before.is("(") || before.is(",");
+            if (depth == 1 && beginsElement && token.is("WATERMARK")) {
                 throw error(
                         token,
                         "WATERMARK is not supported in a materialized table",
                         "Select the event-time column or window_time: the table then has the watermark of its query.");
-            } else if (depth == 1 && !beginsElement && (token.isWord("AS") || token.isWord("METADATA"))) {
+            } else if (depth == 1 && !beginsElement && (token.is("AS") || token.is("METADATA"))) {
                 throw error(
                         token,
-                        (token.isWord("AS") ? "Computed" : "METADATA")
+                        (token.is("AS") ? "Computed" : "METADATA")
                                 + " columns are not supported in a materialized table",
                         "Compute the column in the query.");
             }
-            depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
             at++;
         } while (depth > 0);
     }
 
     private void readClauses(boolean isView) {
-        if (current().isWord("COMMENT")) {
+        if (current().is("COMMENT")) {
             at += 2;
         }
-        if (current().isWord("DISTRIBUTED") || current().isWord("PARTITIONED")) {
+        if (current().is("DISTRIBUTED") || current().is("PARTITIONED")) {
             throw error(
                     current(),
                     upper(current()) + " BY is not supported: a served table is distributed by its key",
                     "Remove the clause. WITH ('partitions' = 'n') sets the number of partitions of the table's topic.");
         }
-        if (current().isWord("WITH")) {
-            while (!current().isSymbol(")") && !current().isWord("AS")) {
+        if (current().is("WITH")) {
+            while (!current().is(")") && !current().is("AS")) {
                 at++;
             }
-            at += current().isSymbol(")") ? 1 : 0;
+            at += current().is(")") ? 1 : 0;
         }
         if (!isView) {
             readStartMode();
             readFreshness();
             readRefreshMode();
         }
-        if (!current().isWord("AS")) {
+        if (!current().is("AS")) {
             throw unexpected(
                     isView
                             ? "AS and a query"
@@ -210,7 +211,7 @@ public final class MaterializedSyntax {
             return;
         }
         expect("INTERVAL");
-        if (current().kind() != SqlToken.Kind.STRING || !current().value().matches("0*[1-9][0-9]*")) {
+        if (current().kind() != Token.Kind.STRING || !current().value().matches("0*[1-9][0-9]*")) {
             throw unexpected("a positive whole number in quotes, as in INTERVAL '10' SECOND");
         }
         blank();
@@ -224,7 +225,7 @@ public final class MaterializedSyntax {
         if (!beginsAssignment("REFRESH_MODE")) {
             return;
         }
-        if (current().isWord("FULL")) {
+        if (current().is("FULL")) {
             throw error(
                     current(),
                     "REFRESH_MODE = FULL is not supported: a materialized table is maintained incrementally",
@@ -234,11 +235,11 @@ public final class MaterializedSyntax {
     }
 
     private boolean beginsAssignment(String word) {
-        if (!current().isWord(word)) {
+        if (!current().is(word)) {
             return false;
         }
         blank();
-        if (!current().isSymbol("=")) {
+        if (!current().is("=")) {
             throw unexpected("=");
         }
         blank();
@@ -246,33 +247,33 @@ public final class MaterializedSyntax {
     }
 
     private void expect(String word) {
-        if (!current().isWord(word)) {
+        if (!current().is(word)) {
             throw unexpected(word);
         }
         blank();
     }
 
     /** Removes the current token and moves to the next. */
-    private SqlToken blank() {
-        SqlToken token = current();
+    private Token blank() {
+        Token token = current();
         replaced.put(token, padded("", token));
         at++;
         return token;
     }
 
-    private SqlToken current() {
+    private Token current() {
         if (at >= tokens.size()) {
-            SqlToken last = tokens.get(tokens.size() - 1);
+            Token last = tokens.get(tokens.size() - 1);
             throw error(last, "The statement ends too early, after '" + last.text() + "'", "Expected: AS and a query.");
         }
         return tokens.get(at);
     }
 
-    private static String padded(String word, SqlToken token) {
+    private static String padded(String word, Token token) {
         return word + token.text().substring(word.length()).replaceAll("[^\n]", " ");
     }
 
-    private static String upper(SqlToken token) {
+    private static String upper(Token token) {
         return token.text().toUpperCase(Locale.ROOT);
     }
 
@@ -280,7 +281,7 @@ public final class MaterializedSyntax {
         return error(current(), "'" + current().text() + "' is not expected here", "Expected: " + expected + ".");
     }
 
-    private SqlError error(SqlToken place, String reason, String hint) {
+    private SqlError error(Token place, String reason, String hint) {
         return SqlError.in(statement, place, reason, hint);
     }
 }

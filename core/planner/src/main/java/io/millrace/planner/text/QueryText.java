@@ -1,6 +1,7 @@
 package io.millrace.planner.text;
 
 import io.millrace.data.ErrorCode;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -52,7 +53,7 @@ public final class QueryText {
         SqlPosition best = statements.get(0).position();
         long bestScore = -1;
         for (SqlStatement statement : statements) {
-            List<SqlToken> tokens = statement.tokens();
+            List<Token> tokens = statement.tokens();
             for (int at = 0; at < tokens.size(); at++) {
                 if (words.contains(upper(tokens.get(at).text()))) {
                     long score =
@@ -88,13 +89,13 @@ public final class QueryText {
     }
 
     /** The words of the expression or clause that a token is in. */
-    private static Set<String> around(List<SqlToken> tokens, int at) {
+    private static Set<String> around(List<Token> tokens, int at) {
         Set<String> words = new HashSet<>();
         for (int direction : isBoundary(tokens.get(at)) ? new int[] {1} : new int[] {-1, 1}) {
             int depth = 0;
             for (int i = at + direction; i >= 0 && i < tokens.size(); i += direction) {
-                SqlToken token = tokens.get(i);
-                depth += direction * (token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0);
+                Token token = tokens.get(i);
+                depth += direction * (token.is("(") ? 1 : token.is(")") ? -1 : 0);
                 if (depth <= 0 && isBoundary(token)) {
                     break;
                 }
@@ -104,7 +105,7 @@ public final class QueryText {
         return words;
     }
 
-    private static boolean isBoundary(SqlToken token) {
+    private static boolean isBoundary(Token token) {
         return BOUNDARIES.contains(upper(token.text()));
     }
 

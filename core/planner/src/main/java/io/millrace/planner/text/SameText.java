@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -32,26 +33,26 @@ final class SameText {
 
     /** Whether two statements differ only in comments, spacing and the case of keywords and functions. */
     static boolean of(SqlStatement one, SqlStatement other) {
-        List<SqlToken> a = one.tokens();
-        List<SqlToken> b = other.tokens();
+        List<Token> a = one.tokens();
+        List<Token> b = other.tokens();
         boolean isSame = a.size() == b.size() && one.dialect() == other.dialect();
         for (int i = 0; isSame && i < a.size(); i++) {
             isSame = a.get(i).text().equals(b.get(i).text())
-                    || (a.get(i).kind() == SqlToken.Kind.WORD
-                            && b.get(i).isWord(a.get(i).text())
+                    || (a.get(i).kind() == Token.Kind.WORD
+                            && b.get(i).is(a.get(i).text())
                             && ignoresCase(a, i));
         }
         return isSame;
     }
 
-    private static boolean ignoresCase(List<SqlToken> tokens, int at) {
+    private static boolean ignoresCase(List<Token> tokens, int at) {
         String word = upper(tokens.get(at));
         return RESERVED.contains(word)
                 || (at > 0 && PHRASES.contains(upper(tokens.get(at - 1)) + " " + word))
-                || (at + 1 < tokens.size() && tokens.get(at + 1).isSymbol("("));
+                || (at + 1 < tokens.size() && tokens.get(at + 1).is("("));
     }
 
-    private static String upper(SqlToken token) {
+    private static String upper(Token token) {
         return token.text().toUpperCase(Locale.ROOT);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.planner.text;
 
 import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,28 +45,23 @@ public enum SqlDialect {
      *
      * @param initial what RESET returns to
      */
-    public SqlDialect after(List<SqlToken> statement, SqlDialect initial) {
+    public SqlDialect after(List<Token> statement, SqlDialect initial) {
         boolean namesKey = statement.size() > 1 && statement.get(1).value().equals(KEY);
-        if (statement.size() == 4 && statement.get(0).isWord("SET") && namesKey) {
+        if (statement.size() == 4 && statement.get(0).is("SET") && namesKey) {
             return named(statement.get(3).value()).orElse(this);
         }
-        return statement.size() == 2 && statement.get(0).isWord("RESET") && namesKey ? initial : this;
+        return statement.size() == 2 && statement.get(0).is("RESET") && namesKey ? initial : this;
     }
 
     /** The tokens from an offset up to and including the next semicolon. */
-    List<SqlToken> tokensOfStatement(String text, int from) throws SqlLexer.UnclosedException {
-        return this == FLINK ? SqlLexer.statement(text, from) : FileName.withHints(postgresTokens(text, from), text);
-    }
-
-    static List<SqlToken> postgresTokens(String text, int from) {
-        return Lexer.statement(text, from).stream()
-                .map(token -> new SqlToken(SqlToken.Kind.valueOf(token.kind().name()), token.text(), token.start()))
-                .toList();
+    List<Token> tokensOfStatement(String text, int from) throws SqlLexer.UnclosedException {
+        return this == FLINK ? SqlLexer.statement(text, from) : FileName.withHints(Lexer.statement(text, from), text);
     }
 
     /** A name as a quoted identifier. */
     public String quoted(String name) {
-        return this == FLINK ? SqlToken.quoted(name) : '"' + name.replace("\"", "\"\"") + '"';
+        String quote = this == FLINK ? "`" : "\"";
+        return quote + name.replace(quote, quote + quote) + quote;
     }
 
     /** As it is written in SQL and in settings. */

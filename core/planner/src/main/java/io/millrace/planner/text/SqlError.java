@@ -4,6 +4,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.SecretOptions;
 import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
 import org.jspecify.annotations.Nullable;
 
 /** A SQL text that cannot be planned, with its place in the user's file. */
@@ -28,7 +29,7 @@ public final class SqlError extends MillraceException {
     }
 
     /** An error in a statement, at a stretch of its text given by offsets into the statement's source text. */
-    public static SqlError in(SqlStatement statement, SqlToken place, String reason, @Nullable String hint) {
+    public static SqlError in(SqlStatement statement, Token place, String reason, @Nullable String hint) {
         return at(statement.file(), statement.position(place), reason, hint);
     }
 

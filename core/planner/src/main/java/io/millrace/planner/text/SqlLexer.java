@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -28,21 +29,21 @@ public final class SqlLexer {
     static final Pattern DOLLAR_QUOTE = Pattern.compile("\\$([A-Za-z_]\\w*)?\\$");
 
     private final String text;
-    private final List<SqlToken> tokens = new ArrayList<>();
+    private final List<Token> tokens = new ArrayList<>();
     private int at;
 
     private SqlLexer(String text) {
         this.text = text;
     }
 
-    public static List<SqlToken> tokens(String text) throws UnclosedException {
+    public static List<Token> tokens(String text) throws UnclosedException {
         SqlLexer lexer = new SqlLexer(text);
         lexer.run(false);
         return lexer.tokens;
     }
 
     /** The tokens from an offset up to and including the next semicolon. */
-    static List<SqlToken> statement(String text, int from) throws UnclosedException {
+    static List<Token> statement(String text, int from) throws UnclosedException {
         SqlLexer lexer = new SqlLexer(text);
         lexer.at = from;
         lexer.run(true);
@@ -50,10 +51,10 @@ public final class SqlLexer {
     }
 
     /** The tokens of a text without open ends, for a place that begins at that offset. */
-    public static List<SqlToken> tokens(String text, int offset) {
+    public static List<Token> tokens(String text, int offset) {
         try {
             return tokens(text).stream()
-                    .map(token -> new SqlToken(token.kind(), token.text(), token.start() + offset))
+                    .map(token -> new Token(token.kind(), token.text(), token.start() + offset))
                     .toList();
         } catch (UnclosedException e) {
             throw new IllegalArgumentException(text, e);
@@ -69,9 +70,9 @@ public final class SqlLexer {
                 int newline = text.indexOf('\n', at);
                 at = newline < 0 ? text.length() : newline + 1;
             } else if (text.startsWith("/*+", at)) {
-                add(SqlToken.Kind.SYMBOL, at + 3);
+                add(Token.Kind.SYMBOL, at + 3);
             } else if (text.startsWith("*/", at)) {
-                add(SqlToken.Kind.SYMBOL, at + 2);
+                add(Token.Kind.SYMBOL, at + 2);
             } else if (text.startsWith("/*", at)) {
                 int close = text.indexOf("*/", at + 2);
                 if (close < 0) {
@@ -79,20 +80,20 @@ public final class SqlLexer {
                 }
                 at = close + 2;
             } else if (c == '\'') {
-                add(SqlToken.Kind.STRING, endOfQuoted(c, "string"));
+                add(Token.Kind.STRING, endOfQuoted(c, "string"));
             } else if (c == '`') {
-                add(SqlToken.Kind.QUOTED_IDENTIFIER, endOfQuoted(c, "identifier"));
+                add(Token.Kind.QUOTED_IDENTIFIER, endOfQuoted(c, "identifier"));
             } else if (c == '$' && isAtFunctionBody()) {
                 String tag = text.substring(at, text.indexOf('$', at + 1) + 1);
                 int close = text.indexOf(tag, at + tag.length());
                 if (close < 0) {
                     throw new UnclosedException("string", at);
                 }
-                add(SqlToken.Kind.STRING, close + tag.length());
+                add(Token.Kind.STRING, close + tag.length());
             } else if (isWordPart(c)) {
-                add(SqlToken.Kind.WORD, endOfWord());
+                add(Token.Kind.WORD, endOfWord());
             } else {
-                add(SqlToken.Kind.SYMBOL, at + 1);
+                add(Token.Kind.SYMBOL, at + 1);
                 if (c == ';' && endsAtSemicolon) {
                     return;
                 }
@@ -103,13 +104,13 @@ public final class SqlLexer {
     /** Only there does this dialect have dollar quotes: elsewhere, {@code $} is a letter. */
     private boolean isAtFunctionBody() {
         return !tokens.isEmpty()
-                && tokens.get(tokens.size() - 1).isWord("AS")
+                && tokens.get(tokens.size() - 1).is("AS")
                 && DOLLAR_QUOTE.matcher(text).region(at, text.length()).lookingAt()
                 && StatementKind.of(tokens) == StatementKind.CREATE_FUNCTION;
     }
 
-    private void add(SqlToken.Kind kind, int end) {
-        tokens.add(new SqlToken(kind, text.substring(at, end), at));
+    private void add(Token.Kind kind, int end) {
+        tokens.add(new Token(kind, text.substring(at, end), at));
         at = end;
     }
 

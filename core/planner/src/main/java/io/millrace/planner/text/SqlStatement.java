@@ -1,6 +1,8 @@
 package io.millrace.planner.text;
 
 import io.millrace.planner.postgres.catalog.DeclaredTable;
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.StatementParser;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ public final class SqlStatement {
     private final StatementKind kind;
     private final SqlDialect dialect;
     private final SourceText source;
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
     private final List<SqlStatement> members;
     private final @Nullable DeclaredTable declared;
     private final @Nullable SourceFiles sourceFiles;
@@ -40,16 +42,12 @@ public final class SqlStatement {
      * @param tokens the statement's tokens, at least one, without the semicolon that ends it
      * @param members the inserts of a statement set; empty for every other kind
      */
-    public SqlStatement(StatementKind kind, SourceText source, List<SqlToken> tokens, List<SqlStatement> members) {
+    public SqlStatement(StatementKind kind, SourceText source, List<Token> tokens, List<SqlStatement> members) {
         this(kind, SqlDialect.FLINK, source, tokens, members);
     }
 
     public SqlStatement(
-            StatementKind kind,
-            SqlDialect dialect,
-            SourceText source,
-            List<SqlToken> tokens,
-            List<SqlStatement> members) {
+            StatementKind kind, SqlDialect dialect, SourceText source, List<Token> tokens, List<SqlStatement> members) {
         this.kind = kind;
         this.dialect = dialect;
         this.source = source;
@@ -109,7 +107,7 @@ public final class SqlStatement {
     public boolean isPythonFunction() {
         return kind == StatementKind.CREATE_FUNCTION
                 && IntStream.range(1, tokens.size())
-                        .anyMatch(at -> tokens.get(at - 1).isWord("LANGUAGE")
+                        .anyMatch(at -> tokens.get(at - 1).is("LANGUAGE")
                                 && tokens.get(at).value().equalsIgnoreCase("python"));
     }
 
@@ -128,7 +126,7 @@ public final class SqlStatement {
     /** Whether it is a {@code CREATE MATERIALIZED TABLE} or a {@code CREATE MATERIALIZED VIEW}. */
     public boolean isMaterialized() {
         return kind == StatementKind.CREATE_TABLE_AS
-                && tokens.get(indexOfObjectKind() - 1).isWord("MATERIALIZED");
+                && tokens.get(indexOfObjectKind() - 1).is("MATERIALIZED");
     }
 
     /** The last part of the name of the table, view, function or model that it creates; empty for other statements. */
@@ -139,9 +137,9 @@ public final class SqlStatement {
     /** The whole name, as far as it is written. */
     public Optional<Path> definedPath() {
         int at = indexOfObjectKind();
-        return tokens.get(0).isWord("CREATE") && at < tokens.size()
+        return tokens.get(0).is("CREATE") && at < tokens.size()
                 ? Stream.of("TABLE", "VIEW", "FUNCTION", "MODEL")
-                        .filter(tokens.get(at)::isWord)
+                        .filter(tokens.get(at)::is)
                         .findFirst()
                         .flatMap(this::pathAfter)
                 : Optional.empty();
@@ -150,7 +148,7 @@ public final class SqlStatement {
     /** The index of the first word after the verb and its modifiers, such as {@code TABLE}. */
     private int indexOfObjectKind() {
         int at = 1;
-        while (at < tokens.size() && MODIFIERS.stream().anyMatch(tokens.get(at)::isWord)) {
+        while (at < tokens.size() && MODIFIERS.stream().anyMatch(tokens.get(at)::is)) {
             at++;
         }
         return at;
@@ -165,7 +163,7 @@ public final class SqlStatement {
     public String words() {
         String mark = dialect == SqlDialect.POSTGRES ? SqlDialect.MARK + " " : "";
         return tokens.stream()
-                .map(token -> token.isSymbol(";") ? "; " + mark : token.text() + " ")
+                .map(token -> token.is(";") ? "; " + mark : token.text() + " ")
                 .collect(Collectors.joining("", mark, ""))
                 .stripTrailing();
     }
@@ -181,15 +179,15 @@ public final class SqlStatement {
     }
 
     /** The same with other words for some tokens, which are as long as these. */
-    public SqlStatement with(Map<SqlToken, String> words) {
+    public SqlStatement with(Map<Token, String> words) {
         StringBuilder text = new StringBuilder(source.text());
         words.forEach((token, word) -> text.replace(token.start(), token.end(), word));
         return with(words, new SourceText(source.file(), text.toString(), source.replacements()));
     }
 
-    private SqlStatement with(Map<SqlToken, String> words, SourceText newSource) {
-        List<SqlToken> newTokens = new ArrayList<>();
-        for (SqlToken token : tokens) {
+    private SqlStatement with(Map<Token, String> words, SourceText newSource) {
+        List<Token> newTokens = new ArrayList<>();
+        for (Token token : tokens) {
             String word = words.get(token);
             if (word == null) {
                 newTokens.add(token);
@@ -208,7 +206,7 @@ public final class SqlStatement {
 
     /** A {@code CREATE VIEW} as the materialized view of the same query; empty if it cannot be one. */
     public Optional<SqlStatement> asMaterializedView() {
-        return kind == StatementKind.CREATE_VIEW && tokens.get(1).isWord("VIEW")
+        return kind == StatementKind.CREATE_VIEW && tokens.get(1).is("VIEW")
                 ? Optional.of(
                         withInserted(tokens.get(1).start(), "MATERIALIZED ").withKind(StatementKind.CREATE_TABLE_AS))
                 : Optional.empty();
@@ -219,10 +217,10 @@ public final class SqlStatement {
         int name = definedPath().map(path -> tokens.indexOf(path.last())).orElse(tokens.size());
         if (kind != StatementKind.CREATE_TABLE_AS
                 || name + 1 >= tokens.size()
-                || !tokens.get(name + 1).isWord("AS")) {
+                || !tokens.get(name + 1).is("AS")) {
             return Optional.empty();
         }
-        Map<SqlToken, String> words = new HashMap<>();
+        Map<Token, String> words = new HashMap<>();
         for (int at = 1; at <= indexOfObjectKind(); at++) {
             String word = at == indexOfObjectKind() ? "VIEW" : "";
             words.put(tokens.get(at), word + " ".repeat(tokens.get(at).text().length() - word.length()));
@@ -242,7 +240,7 @@ public final class SqlStatement {
         return source.file();
     }
 
-    public List<SqlToken> tokens() {
+    public List<Token> tokens() {
         return tokens;
     }
 
@@ -254,7 +252,7 @@ public final class SqlStatement {
                     kind,
                     dialect,
                     longer,
-                    SqlDialect.postgresTokens(longer.text().substring(0, end() + added.length()), start()),
+                    Lexer.statement(longer.text().substring(0, end() + added.length()), start()),
                     members);
         }
         return new SqlStatement(
@@ -265,7 +263,7 @@ public final class SqlStatement {
     }
 
     /** The same with other words for some tokens, as in {@link #with}, and with more text at some offsets. */
-    SqlStatement edited(Map<SqlToken, String> words, NavigableMap<Integer, String> insertions) {
+    SqlStatement edited(Map<Token, String> words, NavigableMap<Integer, String> insertions) {
         StringBuilder text = new StringBuilder(source.text());
         words.forEach((token, word) -> text.replace(token.start(), token.end(), word));
         SourceText edited = new SourceText(source.file(), text.toString(), source.replacements());
@@ -290,12 +288,12 @@ public final class SqlStatement {
         return tokens.get(tokens.size() - 1).end();
     }
 
-    public SqlPosition position(SqlToken token) {
+    public SqlPosition position(Token token) {
         return source.position(token.start(), token.end());
     }
 
     /** The offset after a token in the file. Unlike a position, it does not stop at the end of a line. */
-    public int endOffset(SqlToken token) {
+    public int endOffset(Token token) {
         SqlPosition last = source.position(token.end() - 1, token.end());
         return last.offset() + last.length();
     }
@@ -327,7 +325,7 @@ public final class SqlStatement {
      */
     public Optional<Path> pathAfter(String keyword) {
         for (int i = 0; i < tokens.size(); i++) {
-            if (tokens.get(i).isWord(keyword)) {
+            if (tokens.get(i).is(keyword)) {
                 int at = i + 1;
                 while (at < tokens.size() && isExistence(tokens.get(at))) {
                     at++;
@@ -338,20 +336,20 @@ public final class SqlStatement {
         return Optional.empty();
     }
 
-    private static boolean isExistence(SqlToken token) {
-        return token.isWord("IF") || token.isWord("NOT") || token.isWord("EXISTS") || token.isWord("ONLY");
+    private static boolean isExistence(Token token) {
+        return token.is("IF") || token.is("NOT") || token.is("EXISTS") || token.is("ONLY");
     }
 
     private Optional<Path> pathAt(int first) {
-        if (first >= tokens.size() || !tokens.get(first).isIdentifier()) {
+        if (first >= tokens.size() || !tokens.get(first).isLabel()) {
             return Optional.empty();
         }
         List<String> names = new ArrayList<>();
         names.add(tokens.get(first).value());
         int at = first;
         while (at + 2 < tokens.size()
-                && tokens.get(at + 1).isSymbol(".")
-                && tokens.get(at + 2).isIdentifier()) {
+                && tokens.get(at + 1).is(".")
+                && tokens.get(at + 2).isLabel()) {
             at += 2;
             names.add(tokens.get(at).value());
         }
@@ -359,22 +357,22 @@ public final class SqlStatement {
     }
 
     /** The string literal that is the key of {@code 'key' = 'value'}. */
-    public Optional<SqlToken> optionKey(String key) {
+    public Optional<Token> optionKey(String key) {
         return optionIndex(key).map(tokens::get);
     }
 
     /** The string literal that is the value of {@code 'key' = 'value'}. */
-    public Optional<SqlToken> optionValue(String key) {
+    public Optional<Token> optionValue(String key) {
         return optionIndex(key).map(index -> tokens.get(index + 2));
     }
 
     private Optional<Integer> optionIndex(String key) {
         for (int i = 0; i + 2 < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
-            if (token.kind() == SqlToken.Kind.STRING
+            Token token = tokens.get(i);
+            if (token.kind() == Token.Kind.STRING
                     && token.value().equals(key)
-                    && tokens.get(i + 1).isSymbol("=")
-                    && tokens.get(i + 2).kind() == SqlToken.Kind.STRING) {
+                    && tokens.get(i + 1).is("=")
+                    && tokens.get(i + 2).kind() == Token.Kind.STRING) {
                 return Optional.of(i);
             }
         }
@@ -384,13 +382,13 @@ public final class SqlStatement {
     /** Whether it adds jars with functions: {@code CREATE FUNCTION ... USING JAR} or {@code ADD JAR}. */
     public boolean bringsJars() {
         return kind == StatementKind.CREATE_FUNCTION
-                || (kind == StatementKind.LOAD && tokens.get(0).isWord("ADD"));
+                || (kind == StatementKind.LOAD && tokens.get(0).is("ADD"));
     }
 
     /** Which of these words stand among the first three after the statement's verb. */
-    public List<SqlToken> leading(String... words) {
+    public List<Token> leading(String... words) {
         return tokens.subList(1, Math.min(tokens.size(), 4)).stream()
-                .filter(token -> Arrays.stream(words).anyMatch(token::isWord))
+                .filter(token -> Arrays.stream(words).anyMatch(token::is))
                 .toList();
     }
 
@@ -402,8 +400,7 @@ public final class SqlStatement {
     public List<String> literalsAfter(String keyword) {
         List<String> values = new ArrayList<>();
         for (int i = 1; i < tokens.size(); i++) {
-            if (tokens.get(i).kind() == SqlToken.Kind.STRING
-                    && tokens.get(i - 1).isWord(keyword)) {
+            if (tokens.get(i).kind() == Token.Kind.STRING && tokens.get(i - 1).is(keyword)) {
                 values.add(tokens.get(i).value());
             }
         }
@@ -411,14 +408,14 @@ public final class SqlStatement {
     }
 
     /** The first token that is this identifier, without regard to case. */
-    public Optional<SqlToken> identifier(String name) {
+    public Optional<Token> identifier(String name) {
         return tokens.stream()
-                .filter(token -> token.isIdentifier() && token.value().equalsIgnoreCase(name))
+                .filter(token -> token.isLabel() && token.value().equalsIgnoreCase(name))
                 .findFirst();
     }
 
     /** A dotted name and the token of its last part. */
-    public record Path(List<String> names, SqlToken last) {}
+    public record Path(List<String> names, Token last) {}
 
     @Override
     public String toString() {

@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -7,7 +8,7 @@ import java.util.TreeMap;
 /** Changes to the tokens of a statement, after which all other text keeps its place in the file. */
 public final class StatementEdits {
     private final SqlStatement statement;
-    private final Map<SqlToken, String> blanked = new HashMap<>();
+    private final Map<Token, String> blanked = new HashMap<>();
     private final TreeMap<Integer, String> inserted = new TreeMap<>();
 
     public StatementEdits(SqlStatement statement) {

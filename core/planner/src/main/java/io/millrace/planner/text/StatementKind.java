@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.List;
 
 /** What a SQL statement does, read off its first words. */
@@ -48,7 +49,7 @@ public enum StatementKind {
         };
     }
 
-    public static StatementKind of(List<SqlToken> tokens) {
+    public static StatementKind of(List<Token> tokens) {
         String first = upper(tokens, 0);
         return switch (first) {
             case "CREATE" -> ofCreate(tokens);
@@ -67,7 +68,7 @@ public enum StatementKind {
         };
     }
 
-    private static StatementKind ofCreate(List<SqlToken> tokens) {
+    private static StatementKind ofCreate(List<Token> tokens) {
         for (int i = 1; i < Math.min(tokens.size(), 6); i++) {
             switch (upper(tokens, i)) {
                 case "OR", "REPLACE", "ALTER", "TEMPORARY", "UNLOGGED", "SYSTEM" -> {
@@ -106,21 +107,21 @@ public enum StatementKind {
         return CREATE_DATABASE;
     }
 
-    private static boolean hasTopLevelAs(List<SqlToken> tokens) {
+    private static boolean hasTopLevelAs(List<Token> tokens) {
         int depth = 0;
-        for (SqlToken token : tokens) {
-            if (token.isSymbol("(")) {
+        for (Token token : tokens) {
+            if (token.is("(")) {
                 depth++;
-            } else if (token.isSymbol(")")) {
+            } else if (token.is(")")) {
                 depth--;
-            } else if (depth == 0 && token.isWord("AS")) {
+            } else if (depth == 0 && token.is("AS")) {
                 return true;
             }
         }
         return false;
     }
 
-    private static String upper(List<SqlToken> tokens, int index) {
+    private static String upper(List<Token> tokens, int index) {
         return index < tokens.size() ? tokens.get(index).text().toUpperCase(java.util.Locale.ROOT) : "";
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class StatementNames {
     }
 
     /** A name with all its parts, from its first token to its last. */
-    public record Written(Kind kind, List<String> path, SqlToken first, SqlToken last) {}
+    public record Written(Kind kind, List<String> path, Token first, Token last) {}
 
     /** What is known inside one pair of parentheses. */
     private static final class Scope {
@@ -66,11 +67,11 @@ public final class StatementNames {
     }
 
     private final SqlStatement statement;
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
     private final Deque<Scope> scopes = new ArrayDeque<>(List.of(new Scope()));
     private final List<Written> uses = new ArrayList<>();
 
-    private StatementNames(SqlStatement statement, List<SqlToken> tokens) {
+    private StatementNames(SqlStatement statement, List<Token> tokens) {
         this.statement = statement;
         this.tokens = tokens;
     }
@@ -82,7 +83,7 @@ public final class StatementNames {
 
     /** The same in any schema or catalog. */
     public static Optional<Written> writtenSubject(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         boolean isDefinition = Set.of("CREATE", "ALTER", "DROP").contains(upper(tokens.get(0)))
                 && statement.members().isEmpty();
         for (int i = 1; isDefinition && i < Math.min(tokens.size(), 6); i++) {
@@ -149,34 +150,34 @@ public final class StatementNames {
     }
 
     /** Those in some tokens of its dialect. */
-    static List<Written> writtenUses(SqlStatement statement, List<SqlToken> tokens) {
+    static List<Written> writtenUses(SqlStatement statement, List<Token> tokens) {
         return new StatementNames(statement, tokens).scan();
     }
 
     /** The value of a {@code 'key' = 'value'} option. */
     public static Optional<String> option(SqlStatement statement, String key) {
-        return statement.optionValue(key).map(SqlToken::value);
+        return statement.optionValue(key).map(Token::value);
     }
 
     private List<Written> scan() {
         boolean expectsRelation = false;
         for (int at = 0; at < tokens.size(); at++) {
-            SqlToken token = tokens.get(at);
-            if (token.isSymbol("/*+")) {
+            Token token = tokens.get(at);
+            if (token.is("/*+")) {
                 while (at < tokens.size() && !isSymbol(at, "*/")) {
                     at++;
                 }
-            } else if (token.isSymbol("(")) {
+            } else if (token.is("(")) {
                 open(at, expectsRelation);
-            } else if (token.isSymbol(")")) {
+            } else if (token.is(")")) {
                 close();
                 expectsRelation = false;
-            } else if (token.isIdentifier()) {
+            } else if (token.isLabel()) {
                 boolean isRelation = expectsRelation && !NOT_A_RELATION.contains(upper(token));
                 at = isRelation ? relationOrCall(at) : word(at);
                 expectsRelation = !isRelation && precedesRelation(at);
             } else {
-                expectsRelation = token.isSymbol(",") && scope().inFrom;
+                expectsRelation = token.is(",") && scope().inFrom;
             }
         }
         return uses;
@@ -230,7 +231,7 @@ public final class StatementNames {
             scope.inWith = false;
         } else if (word.equals("MODEL")
                 && (isSymbol(endOfPath(at + 1) + 1, ",") || isSymbol(endOfPath(at + 1) + 1, ")"))
-                && tokens.get(at + 1).isIdentifier()) {
+                && tokens.get(at + 1).isLabel()) {
             return add(Kind.MODEL, at + 1);
         } else if (isSymbol(endOfPath(at) + 1, "(") && !word.equals("FROM") && !precedesRelation(at)) {
             return add(Kind.FUNCTION, at);
@@ -280,7 +281,7 @@ public final class StatementNames {
 
     /** Whether the first argument of a call in PostgreSQL's dialect names a table, without the word TABLE. */
     private boolean takesRelation(int call) {
-        if (call + 2 >= tokens.size() || !tokens.get(call + 2).isIdentifier() || is(call + 2, "TABLE")) {
+        if (call + 2 >= tokens.size() || !tokens.get(call + 2).isLabel() || is(call + 2, "TABLE")) {
             return false;
         }
         int next = endOfPath(call + 2) + 1;
@@ -307,13 +308,13 @@ public final class StatementNames {
         int at = first;
         while (isSymbol(at + 1, ".")
                 && at + 2 < tokens.size()
-                && tokens.get(at + 2).isIdentifier()) {
+                && tokens.get(at + 2).isLabel()) {
             at += 2;
         }
         return at;
     }
 
-    private static Optional<Mention> mention(SqlStatement statement, Kind kind, List<String> path, SqlToken last) {
+    private static Optional<Mention> mention(SqlStatement statement, Kind kind, List<String> path, Token last) {
         if (kind == Kind.TYPE) {
             return Optional.of(
                     new Mention(new Name(kind, TypeName.qualified(path)), statement, statement.position(last)));
@@ -327,14 +328,14 @@ public final class StatementNames {
     }
 
     private boolean is(int at, String word) {
-        return at >= 0 && at < tokens.size() && tokens.get(at).isWord(word);
+        return at >= 0 && at < tokens.size() && tokens.get(at).is(word);
     }
 
     private boolean isSymbol(int at, String symbol) {
-        return at >= 0 && at < tokens.size() && tokens.get(at).isSymbol(symbol);
+        return at >= 0 && at < tokens.size() && tokens.get(at).is(symbol);
     }
 
-    private static String upper(SqlToken token) {
+    private static String upper(Token token) {
         return token.text().toUpperCase(Locale.ROOT);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.planner.text;
 
 import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.List;
 /** Cuts one source text at the semicolons that end statements, keeping statement sets whole. */
 final class StatementSplitter {
     private final SourceText source;
-    private final List<SqlToken> tokens = new ArrayList<>();
+    private final List<Token> tokens = new ArrayList<>();
 
     /** That of each token. */
     private final List<SqlDialect> dialects = new ArrayList<>();
@@ -45,10 +46,10 @@ final class StatementSplitter {
                 continue;
             }
             SqlDialect dialect = isStored && text.startsWith(SqlDialect.MARK, from) ? SqlDialect.POSTGRES : current;
-            List<SqlToken> next = dialect.tokensOfStatement(text, from);
+            List<Token> next = dialect.tokensOfStatement(text, from);
             tokens.addAll(next);
             dialects.addAll(Collections.nCopies(next.size(), dialect));
-            boolean hasEnd = !next.isEmpty() && next.get(next.size() - 1).isSymbol(";");
+            boolean hasEnd = !next.isEmpty() && next.get(next.size() - 1).is(";");
             from = hasEnd ? next.get(next.size() - 1).end() : text.length();
             if (hasEnd && !isStored) {
                 current = current.after(next.subList(0, next.size() - 1), initial);
@@ -58,20 +59,20 @@ final class StatementSplitter {
 
     /** Whether the text ends with a semicolon. */
     boolean isTerminated() {
-        return !tokens.isEmpty() && tokens.get(tokens.size() - 1).isSymbol(";");
+        return !tokens.isEmpty() && tokens.get(tokens.size() - 1).is(";");
     }
 
     /** The statement of the tokens that were read last. */
-    private SqlStatement statement(StatementKind kind, List<SqlToken> own, List<SqlStatement> members) {
+    private SqlStatement statement(StatementKind kind, List<Token> own, List<SqlStatement> members) {
         SqlDialect dialect = dialects.get(at - 1);
-        boolean isQuery = dialect == SqlDialect.POSTGRES && own.get(0).isWord("TABLE");
+        boolean isQuery = dialect == SqlDialect.POSTGRES && own.get(0).is("TABLE");
         return new SqlStatement(isQuery ? StatementKind.QUERY : kind, dialect, source, own, members);
     }
 
     List<SqlStatement> split() {
         List<SqlStatement> statements = new ArrayList<>();
         while (at < tokens.size()) {
-            if (tokens.get(at).isSymbol(";")) {
+            if (tokens.get(at).is(";")) {
                 at++;
             } else {
                 statements.add(next());
@@ -84,19 +85,19 @@ final class StatementSplitter {
         int first = at;
         int setBegins = beginOfSet();
         if (setBegins < 0) {
-            List<SqlToken> own = untilSemicolon();
+            List<Token> own = untilSemicolon();
             return statement(StatementKind.of(own), own, List.of());
         }
         at = setBegins;
         List<SqlStatement> members = membersUntilEnd(first);
-        List<SqlToken> own = tokens.subList(first, at);
-        boolean runs = tokens.get(first).isWord("EXECUTE") || tokens.get(first).isWord("BEGIN");
+        List<Token> own = tokens.subList(first, at);
+        boolean runs = tokens.get(first).is("EXECUTE") || tokens.get(first).is("BEGIN");
         return statement(runs ? StatementKind.STATEMENT_SET : StatementKind.of(own), own, members);
     }
 
-    private List<SqlToken> untilSemicolon() {
+    private List<Token> untilSemicolon() {
         int first = at;
-        while (at < tokens.size() && !tokens.get(at).isSymbol(";")) {
+        while (at < tokens.size() && !tokens.get(at).is(";")) {
             at++;
         }
         return tokens.subList(first, at);
@@ -108,16 +109,15 @@ final class StatementSplitter {
      * {@code BEGIN STATEMENT SET;}.
      */
     private int beginOfSet() {
-        for (int i = at; i + 2 < tokens.size() && !tokens.get(i).isSymbol(";"); i++) {
-            boolean isSet =
-                    tokens.get(i).isWord("STATEMENT") && tokens.get(i + 1).isWord("SET");
-            if (isSet && tokens.get(i + 2).isWord("BEGIN")) {
+        for (int i = at; i + 2 < tokens.size() && !tokens.get(i).is(";"); i++) {
+            boolean isSet = tokens.get(i).is("STATEMENT") && tokens.get(i + 1).is("SET");
+            if (isSet && tokens.get(i + 2).is("BEGIN")) {
                 return i + 3;
             }
             if (isSet
                     && i == at + 1
-                    && tokens.get(at).isWord("BEGIN")
-                    && tokens.get(i + 2).isSymbol(";")) {
+                    && tokens.get(at).is("BEGIN")
+                    && tokens.get(i + 2).is(";")) {
                 return i + 3;
             }
         }
@@ -127,17 +127,17 @@ final class StatementSplitter {
     private List<SqlStatement> membersUntilEnd(int first) {
         List<SqlStatement> members = new ArrayList<>();
         while (at < tokens.size()) {
-            if (tokens.get(at).isSymbol(";")) {
+            if (tokens.get(at).is(";")) {
                 at++;
-            } else if (tokens.get(at).isWord("END")) {
+            } else if (tokens.get(at).is("END")) {
                 at++;
                 return members;
             } else {
-                List<SqlToken> own = untilSemicolon();
+                List<Token> own = untilSemicolon();
                 members.add(statement(StatementKind.of(own), own, List.of()));
             }
         }
-        SqlToken begin = tokens.get(first);
+        Token begin = tokens.get(first);
         throw SqlError.at(
                 source.file(),
                 source.position(begin.start(), begin.end()),

@@ -2,6 +2,8 @@ package io.millrace.planner.text;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -25,7 +27,7 @@ public final class TokenReplacements {
     }
 
     /** All calls precede the first of {@link #applyTo}. */
-    public void replace(SqlStatement statement, SqlToken first, SqlToken last, String text) {
+    public void replace(SqlStatement statement, Token first, Token last, String text) {
         edits.computeIfAbsent(statement.source(), source -> new TreeMap<>())
                 .put(first.start(), new Edit(first.start(), last.end(), text));
     }
@@ -39,19 +41,19 @@ public final class TokenReplacements {
     }
 
     private static SqlStatement edited(SqlStatement statement, NavigableMap<Integer, Edit> edits, Result result) {
-        List<SqlToken> tokens = new ArrayList<>();
+        List<Token> tokens = new ArrayList<>();
         int replacedUntil = 0;
-        for (SqlToken token : statement.tokens()) {
+        for (Token token : statement.tokens()) {
             Edit edit = edits.get(token.start());
             int start = result.moved(token.start());
             if (edit != null) {
                 replacedUntil = edit.end();
                 (statement.dialect() == SqlDialect.POSTGRES
-                                ? SqlDialect.postgresTokens(edit.text(), 0)
+                                ? Lexer.statement(edit.text(), 0)
                                 : SqlLexer.tokens(edit.text(), 0))
-                        .forEach(added -> tokens.add(new SqlToken(added.kind(), added.text(), start + added.start())));
+                        .forEach(added -> tokens.add(new Token(added.kind(), added.text(), start + added.start())));
             } else if (token.start() >= replacedUntil) {
-                tokens.add(new SqlToken(token.kind(), token.text(), start));
+                tokens.add(new Token(token.kind(), token.text(), start));
             }
         }
         return new SqlStatement(

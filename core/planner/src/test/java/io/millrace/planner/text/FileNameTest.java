@@ -2,6 +2,7 @@ package io.millrace.planner.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,7 @@ class FileNameTest {
 
     @Test
     void optionsAreThoseOfTheHint() {
-        List<SqlToken> tokens = Script.of(
+        List<Token> tokens = Script.of(
                         "statement", "SELECT * FROM 'a.csv' /*+ OPTIONS('csv.charset' = 'GBK', 'x'='y') */ AS a")
                 .statements()
                 .get(0)

@@ -2,6 +2,7 @@ package io.millrace.planner.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,7 @@ class ScriptTest {
         SqlStatement select = script.statements().get(1);
         assertThat(select.text()).isEqualTo("SELECT 12345, 'it is', `a``b`, '${x}' FROM t");
         int column = file.text().lines().toList().get(1).indexOf(" t") + 2;
-        SqlToken table = select.identifier("t").orElseThrow();
+        Token table = select.identifier("t").orElseThrow();
         assertThat(select.position(table)).hasToString("a.sql:2:" + column);
         SqlPosition count = select.position(select.tokens().get(1));
         assertThat(file.text().substring(count.offset(), count.offset() + count.length()))

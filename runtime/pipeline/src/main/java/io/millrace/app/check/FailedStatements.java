@@ -1,11 +1,11 @@
 package io.millrace.app.check;
 
 import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementNames;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +64,7 @@ final class FailedStatements {
 
     /** With a typo such as {@code CREATE TABEL orders}, the name is taken to be the third word. */
     private static List<String> definedBy(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         return StatementNames.subject(statement)
                 .map(subject -> List.of(subject.name().text()))
                 .orElseGet(() -> !statement.kind().fillsTables() && tokens.size() > 2

@@ -3,9 +3,9 @@ package io.millrace.app.check;
 import io.millrace.connect.Connector;
 import io.millrace.connect.ConnectorRegistry;
 import io.millrace.data.Secrets;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlLexer;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -71,7 +71,7 @@ final class Placeholders {
     }
 
     private void scan(SqlFile file) {
-        List<SqlToken> tokens;
+        List<Token> tokens;
         try {
             tokens = SqlLexer.tokens(file.text());
         } catch (SqlLexer.UnclosedException e) {
@@ -79,27 +79,27 @@ final class Placeholders {
         }
         int start = 0;
         for (int i = 0; i <= tokens.size(); i++) {
-            if (i == tokens.size() || tokens.get(i).isSymbol(";")) {
+            if (i == tokens.size() || tokens.get(i).is(";")) {
                 scan(tokens.subList(start, i));
                 start = i + 1;
             }
         }
     }
 
-    private void scan(List<SqlToken> statement) {
+    private void scan(List<Token> statement) {
         // A catalog is opened while planning, so it needs its real options.
-        boolean isCatalog = statement.size() > 1 && statement.get(1).isWord("CATALOG");
-        boolean isSetting = statement.size() > 1 && statement.get(0).isWord("SET");
+        boolean isCatalog = statement.size() > 1 && statement.get(1).is("CATALOG");
+        boolean isSetting = statement.size() > 1 && statement.get(0).is("SET");
         boolean isInOptions =
                 isSetting && STORAGE_SETTING.matcher(statement.get(1).value()).matches();
         StringBuilder rest = new StringBuilder();
         for (int i = 0; i < statement.size(); i++) {
-            SqlToken token = statement.get(i);
-            if (token.isSymbol("(") || token.isSymbol(")")) {
-                isInOptions = token.isSymbol("(")
+            Token token = statement.get(i);
+            if (token.is("(") || token.is(")")) {
+                isInOptions = token.is("(")
                         && i > 0
-                        && (statement.get(i - 1).isWord("WITH")
-                                || statement.get(i - 1).isWord("OPTIONS"));
+                        && (statement.get(i - 1).is("WITH")
+                                || statement.get(i - 1).is("OPTIONS"));
             }
             if (isInOptions && !isCatalog && isOptionValue(statement, i)) {
                 addOption(key(statement, i), token.value(), connector(statement));
@@ -111,30 +111,30 @@ final class Placeholders {
         Secrets.REFERENCE.matcher(rest).results().forEach(secret -> usedElsewhere.add(secret.group()));
     }
 
-    private static boolean isOptionValue(List<SqlToken> tokens, int index) {
+    private static boolean isOptionValue(List<Token> tokens, int index) {
         return index >= 2
-                && tokens.get(index).kind() == SqlToken.Kind.STRING
-                && tokens.get(index - 1).isSymbol("=")
-                && (tokens.get(index - 2).kind() != SqlToken.Kind.SYMBOL
-                        || tokens.get(index - 2).isSymbol("\""));
+                && tokens.get(index).kind() == Token.Kind.STRING
+                && tokens.get(index - 1).is("=")
+                && (tokens.get(index - 2).kind() != Token.Kind.SYMBOL
+                        || tokens.get(index - 2).is("\""));
     }
 
     /** The key before a value. In PostgreSQL's dialect it needs no quotes, and is then several tokens. */
-    private static String key(List<SqlToken> tokens, int value) {
+    private static String key(List<Token> tokens, int value) {
         int first = value - 2;
         while (first > 0
-                && tokens.get(first).kind() != SqlToken.Kind.STRING
-                && !tokens.get(first - 1).isSymbol("(")
-                && !tokens.get(first - 1).isSymbol(",")) {
+                && tokens.get(first).kind() != Token.Kind.STRING
+                && !tokens.get(first - 1).is("(")
+                && !tokens.get(first - 1).is(",")) {
             first--;
         }
         return tokens.subList(first, value - 1).stream()
-                .filter(token -> !token.isSymbol("\""))
-                .map(SqlToken::value)
+                .filter(token -> !token.is("\""))
+                .map(Token::value)
                 .collect(Collectors.joining());
     }
 
-    private @Nullable Connector connector(List<SqlToken> statement) {
+    private @Nullable Connector connector(List<Token> statement) {
         for (int i = 0; i < statement.size(); i++) {
             if (isOptionValue(statement, i) && key(statement, i).equals(FactoryUtil.CONNECTOR.key())) {
                 return connectors.find(statement.get(i).value());

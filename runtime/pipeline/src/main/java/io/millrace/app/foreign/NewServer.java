@@ -7,8 +7,8 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.planner.names.Directive;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -105,7 +105,7 @@ public final class NewServer {
         StringJoiner text =
                 new StringJoiner(",\n  ", "CREATE SERVER " + Clause.quoted(server.name()) + " WITH (\n  ", "\n);\n\n");
         options.forEach((key, value) -> text.add(key + " = "
-                + SqlToken.literal(
+                + Token.literal(
                         key.equals(ForeignServer.PASSWORD)
                                 ? passwordVariable()
                                         .map(name -> "${env:" + name + "}")

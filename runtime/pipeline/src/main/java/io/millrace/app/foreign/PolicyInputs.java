@@ -4,9 +4,9 @@ import io.millrace.base.SearchPath;
 import io.millrace.connect.feed.ForeignAccess;
 import io.millrace.connect.feed.ForeignSchema;
 import io.millrace.planner.postgres.PolicyForms;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.value.ViewSettings;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -178,6 +178,6 @@ final class PolicyInputs {
                 + SchemaFile.name(PREFIX + function.schema(), function.name()) + function.signature()
                 + "\nLANGUAGE sql "
                 + (function.isDefiner() ? "SECURITY DEFINER " : "") + searchPath(function.path()) + " AS "
-                + (body.contains("$$") ? SqlToken.literal(body) : "$$\n" + body + "\n$$") + ";\n";
+                + (body.contains("$$") ? Token.literal(body) : "$$\n" + body + "\n$$") + ";\n";
     }
 }

@@ -9,13 +9,13 @@ import io.millrace.kafka.InternalTopics;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementNames;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,12 +125,12 @@ public final class SchemaFile {
                                 : table.key().stream()
                                         .map(Clause::quoted)
                                         .collect(Collectors.joining(", ", "PRIMARY KEY (", ")")));
-        text.append("\n) WITH (" + ProjectNames.SERVER + " = ").append(SqlToken.literal(server.name()));
+        text.append("\n) WITH (" + ProjectNames.SERVER + " = ").append(Token.literal(server.name()));
         Map<String, String> own = new TreeMap<>(table.options());
         own.entrySet()
                 .removeIf(option -> option.getValue().equals(server.options().get(option.getKey())));
         topic(SearchPath.qualified(into, table.name())).ifPresent(topic -> own.put(FedOptions.TOPIC.key(), topic));
-        own.forEach((key, value) -> text.append(", ").append(key).append(" = ").append(SqlToken.literal(value)));
+        own.forEach((key, value) -> text.append(", ").append(key).append(" = ").append(Token.literal(value)));
         return text.append(");\n").toString();
     }
 

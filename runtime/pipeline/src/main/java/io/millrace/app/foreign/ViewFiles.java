@@ -6,13 +6,13 @@ import io.millrace.connect.feed.ForeignSchema.Routine;
 import io.millrace.connect.feed.ForeignSchema.View;
 import io.millrace.planner.postgres.lexer.Lexer;
 import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementNames;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -69,7 +69,7 @@ final class ViewFiles {
     }
 
     static String option(String key, String value) {
-        return SqlToken.literal(key) + " = " + SqlToken.literal(value);
+        return Token.literal(key) + " = " + Token.literal(value);
     }
 
     String materialized(View view) {

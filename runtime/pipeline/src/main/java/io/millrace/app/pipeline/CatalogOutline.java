@@ -5,10 +5,10 @@ import io.millrace.data.SecretOptions;
 import io.millrace.data.Secrets;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.planner.text.StatementNames.Mention;
@@ -150,12 +150,12 @@ final class CatalogOutline {
 
     /** The paths in {@code FROM 'sales.csv'} and the like. */
     private static List<String> namedFiles(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         List<String> found = new ArrayList<>();
         for (int i = 2; i < tokens.size(); i++) {
-            if (tokens.get(i).kind() == SqlToken.Kind.STRING
-                    && Stream.of("FROM", "JOIN", "TABLE").anyMatch(tokens.get(i - 1)::isWord)
-                    && Stream.of("DISTINCT", "METADATA").noneMatch(tokens.get(i - 2)::isWord)
+            if (tokens.get(i).kind() == Token.Kind.STRING
+                    && Stream.of("FROM", "JOIN", "TABLE").anyMatch(tokens.get(i - 1)::is)
+                    && Stream.of("DISTINCT", "METADATA").noneMatch(tokens.get(i - 2)::is)
                     && tokens.get(i).value().matches(".*[./].*")) {
                 found.add(tokens.get(i).value());
             }
@@ -222,7 +222,7 @@ final class CatalogOutline {
 
     /** As it is written, since the values of variables may be secret. */
     private ProjectOutline.Statement shown(SqlStatement statement) {
-        List<SqlToken> tokens = statement.tokens();
+        List<Token> tokens = statement.tokens();
         String sql = statement
                 .file()
                 .text()

@@ -1,9 +1,9 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.data.MillraceException;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlLexer;
-import io.millrace.planner.text.SqlToken;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +107,7 @@ final class Rollbacks {
 
     private static List<String> tokens(String text) {
         try {
-            return SqlLexer.tokens(text).stream().map(SqlToken::text).toList();
+            return SqlLexer.tokens(text).stream().map(Token::text).toList();
         } catch (SqlLexer.UnclosedException e) {
             return List.of(text);
         }

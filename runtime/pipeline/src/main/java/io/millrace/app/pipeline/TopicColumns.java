@@ -12,8 +12,8 @@ import io.millrace.plan.InferredTable;
 import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
-import io.millrace.planner.text.SqlToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -117,8 +117,8 @@ public final class TopicColumns {
      */
     static synchronized void widen(PlannedTable table, List<byte[]> events) throws IOException {
         String running = table.columns().stream()
-                .map(column ->
-                        SqlToken.quoted(column.name()) + " " + column.type().replace(" NOT NULL", ""))
+                .map(column -> SqlDialect.FLINK.quoted(column.name()) + " "
+                        + column.type().replace(" NOT NULL", ""))
                 .collect(Collectors.joining(", "));
         if (FileInference.widenedFor(events, running).equals(running)) {
             return;

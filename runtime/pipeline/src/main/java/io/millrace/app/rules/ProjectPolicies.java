@@ -10,13 +10,13 @@ import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.names.Directive;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.TableDescriptor;
@@ -152,8 +152,8 @@ public final class ProjectPolicies {
                         ? text
                         : script.statements().stream()
                                 .flatMap(statement -> statement.tokens().stream())
-                                .filter(token -> token.kind() != SqlToken.Kind.STRING)
-                                .map(SqlToken::text)
+                                .filter(token -> token.kind() != Token.Kind.STRING)
+                                .map(Token::text)
                                 .collect(Collectors.joining(" ")));
         traced.removeIf(table -> isLenient && !isServed(table));
         if (script != null && traced.isEmpty()) {

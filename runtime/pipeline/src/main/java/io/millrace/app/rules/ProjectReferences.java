@@ -31,7 +31,7 @@ public final class ProjectReferences {
             String name = table.place().name().text();
             try {
                 if (table.create().dialect() == SqlDialect.POSTGRES
-                        && table.create().tokens().stream().anyMatch(token -> token.isWord("references"))) {
+                        && table.create().tokens().stream().anyMatch(token -> token.is("references"))) {
                     enforced(parse(table))
                             .forEach(key -> keys.computeIfAbsent(parentOf(name, key), first -> new ArrayList<>())
                                     .add(new Key(name, key)));

@@ -6,8 +6,8 @@ import io.millrace.base.SearchPath;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.RelationInputs;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Definitions.Definition;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import java.util.ArrayList;
@@ -95,8 +95,8 @@ public final class ProjectRelationFacts {
                 .filter(each -> !each.isServed() && !each.isEditable())
                 .findFirst()
                 .map(each -> digest(each.create().tokens().stream()
-                        .dropWhile(token -> !token.isSymbol("(") && !token.isWord("AS") && !token.isWord("WITH"))
-                        .map(SqlToken::text)))
+                        .dropWhile(token -> !token.is("(") && !token.is("AS") && !token.is("WITH"))
+                        .map(Token::text)))
                 .orElse("");
     }
 
@@ -115,9 +115,9 @@ public final class ProjectRelationFacts {
                         && !each.isWritten()
                         && !each.isServed())
                 .map(each -> digest(each.create().tokens().stream()
-                        .dropWhile(token -> !token.isWord("WITH"))
-                        .filter(token -> token.kind() == SqlToken.Kind.STRING)
-                        .map(SqlToken::value)
+                        .dropWhile(token -> !token.is("WITH"))
+                        .filter(token -> token.kind() == Token.Kind.STRING)
+                        .map(Token::value)
                         .sorted()))
                 .forEach(options -> byOptions
                         .computeIfAbsent(options, first -> new TreeSet<>())

@@ -7,10 +7,10 @@ import io.millrace.base.SearchPath;
 import io.millrace.planner.ClientText;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.postgres.value.ViewSettings;
 import io.millrace.planner.text.SqlDialect;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
@@ -172,12 +172,10 @@ final class PolicyDdl {
         List<String> schemas = searchPath.existing(catalog.names().schemas());
         String path = SearchPath.of(schemas).equals(SearchPath.DEFAULT)
                 ? ""
-                : schemas.stream()
-                        .map(SqlToken::literal)
-                        .collect(Collectors.joining(", ", "SET search_path = ", ";\n"));
+                : schemas.stream().map(Token::literal).collect(Collectors.joining(", ", "SET search_path = ", ";\n"));
         // The file is in the dialect in which the statement was read, so that it is cut into the same tokens.
         return "SET '" + SqlDialect.KEY + "' = 'postgres';\n" + path
-                + (zone == null ? "" : "SET '" + ViewSettings.ZONE + "' = " + SqlToken.literal(zone) + ";\n");
+                + (zone == null ? "" : "SET '" + ViewSettings.ZONE + "' = " + Token.literal(zone) + ";\n");
     }
 
     private void remove(PolicyStatement statement, String table, List<ProjectPolicies.Declared> found)

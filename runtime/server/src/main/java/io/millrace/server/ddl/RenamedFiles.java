@@ -3,9 +3,9 @@ package io.millrace.server.ddl;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlPosition;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.planner.text.StatementNames.Mention;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class RenamedFiles {
                                 subject.name().equals(definition.place().name()))
                         .ifPresent(mentions::add));
         String keptTopic =
-                ", 'topic' = " + SqlToken.literal(definition.place().name().text());
+                ", 'topic' = " + Token.literal(definition.place().name().text());
         Map<ProjectFile, String> texts = new LinkedHashMap<>();
         for (ProjectFile file : catalog.files()) {
             NavigableMap<Integer, Integer> lengths = new TreeMap<>();
@@ -61,18 +61,17 @@ final class RenamedFiles {
 
     /** Where a statement that reads a relation puts its name before a column, as in {@code orders.id}. */
     private static List<SqlPosition> qualifiers(Mention use) {
-        List<SqlToken> tokens = use.statement().tokens();
+        List<Token> tokens = use.statement().tokens();
         List<SqlPosition> places = new ArrayList<>();
         for (int i = 1; use.name().kind() == StatementNames.Kind.RELATION && i + 1 < tokens.size(); i++) {
-            SqlToken token = tokens.get(i);
-            if (token.isIdentifier()
+            Token token = tokens.get(i);
+            if (token.isLabel()
                     && token.value()
                             .equals(use.name()
                                     .text()
                                     .substring(use.name().text().indexOf('.') + 1))
-                    && tokens.get(i + 1).isSymbol(".")
-                    && (!tokens.get(i - 1).isSymbol(".")
-                            || tokens.get(i - 2).value().equals("public"))) {
+                    && tokens.get(i + 1).is(".")
+                    && (!tokens.get(i - 1).is(".") || tokens.get(i - 2).value().equals("public"))) {
                 places.add(use.statement().position(token));
             }
         }

@@ -2,11 +2,13 @@ package io.millrace.planner.postgres.lexer;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * A word, literal or symbol.
+ * A word, literal or symbol of SQL text in either dialect. Comments are not tokens, but the parts of a hint are.
  *
- * @param text as written, with its quotes; a word is in lower case
+ * @param text as written, with its quotes; a word of PostgreSQL's dialect is in lower case
+ * @param start the offset of its first character
  */
 public record Token(Kind kind, String text, int start) {
     private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\(\\\\|\\p{XDigit}{4}|\\+\\p{XDigit}{6}|)");
@@ -22,13 +24,32 @@ public record Token(Kind kind, String text, int start) {
         SYMBOL
     }
 
-    public Span at() {
-        return new Span(start, start + text.length());
+    /** A text as a string literal. */
+    public static String literal(String text) {
+        return "'" + text.replace("'", "''") + "'";
     }
 
-    /** Whether it is this keyword or symbol. */
+    public int end() {
+        return start + text.length();
+    }
+
+    public Span at() {
+        return new Span(start, end());
+    }
+
+    /** Whether it is this keyword or symbol. Only the case of ASCII letters is ignored. */
     public boolean is(String word) {
-        return (kind == Kind.WORD || kind == Kind.SYMBOL) && text.equals(word);
+        return (kind == Kind.WORD || kind == Kind.SYMBOL)
+                && (text.equals(word)
+                        || (text.equalsIgnoreCase(word) && text.chars().allMatch(c -> c <= Byte.MAX_VALUE)));
+    }
+
+    public boolean isAny(String... words) {
+        return Stream.of(words).anyMatch(this::is);
+    }
+
+    public boolean isString() {
+        return kind == Kind.STRING;
     }
 
     public boolean isNumber() {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The position of a parser in the tokens of a statement. */
-final class Tokens {
+public final class Tokens {
     /** The words that PostgreSQL does not take for a column or table. */
     private static final Set<String> RESERVED = Set.of("""
             all analyse analyze and any array as asc asymmetric authorization binary both case cast check collate collation column \
@@ -30,41 +30,44 @@ final class Tokens {
     private int at;
     private int depth;
 
-    Tokens(List<Token> tokens) {
+    public Tokens(List<Token> tokens) {
         this.tokens = tokens;
         this.end = new Token(
-                Token.Kind.SYMBOL, ";", tokens.get(tokens.size() - 1).at().end() - 1);
+                Token.Kind.SYMBOL,
+                ";",
+                tokens.isEmpty() ? 0 : tokens.get(tokens.size() - 1).end() - 1);
     }
 
-    Token peek() {
+    public Token peek() {
         return peek(0);
     }
 
-    Token peek(int ahead) {
-        return at + ahead < tokens.size() ? tokens.get(at + ahead) : end;
+    /** A negative number looks back. Beyond either end, there is a semicolon. */
+    public Token peek(int ahead) {
+        return at + ahead >= 0 && at + ahead < tokens.size() ? tokens.get(at + ahead) : end;
     }
 
-    Token take() {
+    public Token take() {
         if (isAtEnd()) {
             throw unexpected("more");
         }
         return tokens.get(at++);
     }
 
-    boolean isAtEnd() {
+    public boolean isAtEnd() {
         return at >= tokens.size();
     }
 
-    int position() {
+    public int position() {
         return at;
     }
 
-    void rewind(int position) {
+    public void rewind(int position) {
         at = position;
     }
 
     /** Whether the next tokens are these. */
-    boolean is(String... words) {
+    public boolean is(String... words) {
         for (int i = 0; i < words.length; i++) {
             if (!peek(i).is(words[i])) {
                 return false;
@@ -73,17 +76,51 @@ final class Tokens {
         return true;
     }
 
-    boolean isAny(String... words) {
-        return Stream.of(words).anyMatch(peek()::is);
+    public boolean isAny(String... words) {
+        return peek().isAny(words);
     }
 
-    boolean accept(String... words) {
-        boolean matches = is(words);
+    public boolean accept(String... words) {
+        boolean matches = at + words.length <= tokens.size() && is(words);
         at += matches ? words.length : 0;
         return matches;
     }
 
-    void expect(String... words) {
+    /** Takes the next token if it is one of these. */
+    public boolean acceptAny(String... words) {
+        return Stream.of(words).anyMatch(this::accept);
+    }
+
+    /** Takes all remaining tokens. */
+    public List<Token> rest() {
+        return until(Set.of());
+    }
+
+    /** Takes the tokens before the first of these words or symbols that is outside brackets, or else all. */
+    public List<Token> until(Set<String> words) {
+        int first = at;
+        for (int open = 0; !isAtEnd() && (open > 0 || words.stream().noneMatch(peek()::is)); at++) {
+            open += isAny("(", "[") ? 1 : isAny(")", "]") && open > 0 ? -1 : 0;
+        }
+        return tokens.subList(first, at);
+    }
+
+    /** Takes a pair of parentheses or square brackets, and returns the tokens between them. */
+    public List<Token> inBrackets() {
+        String close = is("[") ? "]" : ")";
+        expect(is("[") ? "[" : "(");
+        List<Token> content = until(Set.of(close));
+        expect(close);
+        return content;
+    }
+
+    public void expectEnd() {
+        if (!isAtEnd()) {
+            throw unexpected("the end of the statement");
+        }
+    }
+
+    public void expect(String... words) {
         for (String word : words) {
             if (!accept(word)) {
                 throw unexpected(Character.isLetter(word.charAt(0)) ? word.toUpperCase(Locale.ROOT) : "'" + word + "'");
@@ -92,15 +129,15 @@ final class Tokens {
     }
 
     /** From a place to the last token that was taken. */
-    Span since(Span start) {
+    public Span since(Span start) {
         return start.to(tokens.get(at - 1).at());
     }
 
-    static boolean isIdentifier(Token token) {
+    public static boolean isIdentifier(Token token) {
         return token.isLabel() && !(token.kind() == Token.Kind.WORD && RESERVED.contains(token.text()));
     }
 
-    String identifier() {
+    public String identifier() {
         if (peek().isLabel() && !isIdentifier(peek())) {
             throw peek().at()
                     .error(
@@ -111,14 +148,14 @@ final class Tokens {
     }
 
     /** A name in a place where any keyword is one. */
-    String label() {
+    public String label() {
         if (!peek().isLabel()) {
             throw unexpected("a name");
         }
         return take().value();
     }
 
-    List<String> path() {
+    public List<String> path() {
         List<String> names = new ArrayList<>(List.of(identifier()));
         while (accept(".")) {
             names.add(label());
@@ -126,32 +163,32 @@ final class Tokens {
         return names;
     }
 
-    Expr.Name name() {
+    public Expr.Name name() {
         Span start = peek().at();
         List<String> parts = path();
         return new Expr.Name(since(start), parts);
     }
 
     /** Names in parentheses; none if there is no parenthesis. */
-    List<String> optionalNames() {
+    public List<String> optionalNames() {
         return is("(") ? inParentheses(() -> list(this::identifier)) : List.of();
     }
 
-    String string() {
+    public String string() {
         if (peek().kind() != Token.Kind.STRING) {
             throw unexpected("a string");
         }
         return take().value();
     }
 
-    int integer() {
+    public int integer() {
         if (!peek().isNumber() || !peek().text().matches("\\d{1,9}")) {
             throw unexpected("a whole number");
         }
         return Integer.parseInt(take().text());
     }
 
-    <T> List<T> list(Supplier<T> element) {
+    public <T> List<T> list(Supplier<T> element) {
         List<T> elements = new ArrayList<>();
         do {
             elements.add(element.get());
@@ -159,14 +196,14 @@ final class Tokens {
         return elements;
     }
 
-    <T> T inParentheses(Supplier<T> content) {
+    public <T> T inParentheses(Supplier<T> content) {
         expect("(");
         T result = nested(content);
         expect(")");
         return result;
     }
 
-    <T> T nested(Supplier<T> content) {
+    public <T> T nested(Supplier<T> content) {
         try {
             if (++depth > MAX_DEPTH) {
                 throw peek().at().error("This is nested too deeply", "Move a part into a view of its own.");
@@ -178,14 +215,16 @@ final class Tokens {
     }
 
     /** Refuses a keyword if it is next. */
-    void refuse(String word, String what, @Nullable String hint) {
+    public void refuse(String word, String what, @Nullable String hint) {
         if (is(word)) {
             throw peek().at().unsupported(what, hint);
         }
     }
 
-    Refusal unexpected(String expected) {
-        if (isAtEnd()) {
+    public Refusal unexpected(String expected) {
+        if (tokens.isEmpty()) {
+            return end.at().error("The statement is empty", "Expected: " + expected + ".");
+        } else if (isAtEnd()) {
             Token last = tokens.get(tokens.size() - 1);
             return last.at()
                     .error("The statement ends too early, after '" + last.text() + "'", "Expected: " + expected + ".");

@@ -1,9 +1,9 @@
 package io.millrace.app.sqltest.syntax;
 
 import io.millrace.app.sqltest.syntax.Literal.Kind;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
-import io.millrace.planner.text.SqlToken;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -108,7 +108,7 @@ final class LiteralParser {
         return Literal.scalar(Kind.NUMBER, text.toString(), place);
     }
 
-    private static boolean isPartOfNumber(SqlToken token) {
+    private static boolean isPartOfNumber(Token token) {
         char first = token.text().charAt(0);
         return Character.isDigit(first) || first == '.' || first == '-' || first == '+';
     }

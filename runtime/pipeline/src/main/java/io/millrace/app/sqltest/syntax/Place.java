@@ -1,13 +1,13 @@
 package io.millrace.app.sqltest.syntax;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import org.jspecify.annotations.Nullable;
 
 /** A token of a test file, for messages and edits. */
-public record Place(SqlStatement statement, SqlToken token) {
+public record Place(SqlStatement statement, Token token) {
     public SqlPosition position() {
         return statement.position(token);
     }

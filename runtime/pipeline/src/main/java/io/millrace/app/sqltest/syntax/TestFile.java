@@ -57,7 +57,7 @@ public record TestFile(List<TestCase> tests, List<SqlError> errors) {
     private static int nextTest(List<SqlStatement> statements, int from) {
         int index = from;
         while (index < statements.size()
-                && !statements.get(index).tokens().get(0).isWord("TEST")) {
+                && !statements.get(index).tokens().get(0).is("TEST")) {
             index++;
         }
         return index;

@@ -1,9 +1,9 @@
 package io.millrace.app.sqltest.syntax;
 
 import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** A cursor over the tokens of a statement. */
 final class Tokens {
     private final SqlStatement statement;
-    private final List<SqlToken> tokens;
+    private final List<Token> tokens;
     private int at;
 
     Tokens(SqlStatement statement) {
@@ -27,12 +27,12 @@ final class Tokens {
     }
 
     /** Whether there is a token so many after the next one, and it meets the condition. */
-    boolean is(int ahead, Predicate<SqlToken> condition) {
+    boolean is(int ahead, Predicate<Token> condition) {
         return at + ahead < tokens.size() && condition.test(tokens.get(at + ahead));
     }
 
     boolean isString(int ahead) {
-        return is(ahead, token -> token.kind() == SqlToken.Kind.STRING);
+        return is(ahead, token -> token.kind() == Token.Kind.STRING);
     }
 
     /** The next token; the last one at the end. */
@@ -52,7 +52,7 @@ final class Tokens {
     boolean accept(String... words) {
         for (int i = 0; i < words.length; i++) {
             String word = words[i];
-            if (!is(i, token -> token.isWord(word) || token.isSymbol(word))) {
+            if (!is(i, token -> token.is(word))) {
                 return false;
             }
         }
@@ -74,7 +74,7 @@ final class Tokens {
     }
 
     Name name(String what) {
-        if (!is(0, SqlToken::isIdentifier)) {
+        if (!is(0, Token::isLabel)) {
             throw expected(what, null);
         }
         Place place = next();
@@ -102,7 +102,7 @@ final class Tokens {
     }
 
     boolean isAny(String... words) {
-        return Stream.of(words).anyMatch(word -> is(0, token -> token.isWord(word) || token.isSymbol(word)));
+        return Stream.of(words).anyMatch(word -> is(0, token -> token.is(word)));
     }
 
     /** One or more items with a separator between them. */
