@@ -62,11 +62,15 @@ record CalendarCall(List<Expression> operands, Function<List<Object>, Object> pi
                             interval.days(),
                             v.get(2).toString());
                 });
-            case "age" ->
-                Optional.of(new CalendarCall(
-                        operands, v -> CalendarPieces.ofAge(micros(v.get(0)), micros(v.get(1))), MONTH_MILLIS));
+            case "age", "signedAge" -> Optional.of(new CalendarCall(operands, CalendarCall::agePiece, MONTH_MILLIS));
             default -> Optional.empty();
         };
+    }
+
+    private static Object agePiece(List<Object> values) {
+        long later = micros(values.get(0));
+        long earlier = micros(values.get(1));
+        return CalendarPieces.ofAge(later, earlier, values.size() > 2 ? (Boolean) values.get(2) : later < earlier);
     }
 
     /** @param operands a time and a zone */

@@ -198,14 +198,29 @@ final class ClockUnits {
     /** The fields of the time between two timestamps change only when a whole day, hour or minute has passed. */
     private static Optional<Expression> wholeUnits(String field, Expression interval) {
         String kernel = kernelName(interval);
-        if (!isCoarse(field) || !(kernel.equals("age") || kernel.equals("elapsed"))) {
+        if (!isCoarse(field) || !(ClockConditions.isAge(interval) || kernel.equals("elapsed"))) {
             return Optional.empty();
         }
         Expression micros = kernel.equals("elapsed")
                 ? operand(interval, 0)
                 : kernel("microsBetween", new BigIntType(), operand(interval, 0), operand(interval, 1));
         long unit = field.equals("minute") ? MINUTE_MICROS : field.equals("hour") ? HOUR_MICROS : DAY_MICROS;
-        return Optional.of(builtIn("/", new BigIntType(), micros, bigint(unit)));
+        if (!kernel.equals("signedAge")) {
+            return Optional.of(quotient(micros, 0, unit));
+        }
+        // The difference can have the other sign than the result, by less than a day. It is then rounded away from
+        // zero.
+        return Optional.of(builtIn(
+                "CASE",
+                new BigIntType(),
+                operand(interval, 2),
+                quotient(micros, -DAY_MICROS, unit),
+                quotient(micros, DAY_MICROS, unit)));
+    }
+
+    private static Expression quotient(Expression micros, long addedMicros, long unitMicros) {
+        Expression sum = addedMicros == 0 ? micros : builtIn("+", new BigIntType(), micros, bigint(addedMicros));
+        return builtIn("/", new BigIntType(), sum, bigint(unitMicros));
     }
 
     private static Optional<Expression> extracted(Expression symbol, Expression time) {
@@ -224,8 +239,7 @@ final class ClockUnits {
 
     /** Whether it compares or subtracts two values that move with the clock, so that its result stays the same. */
     static boolean cancelsClock(Call call) {
-        boolean isDifference =
-                kernelName(call).equals("microsBetween") || kernelName(call).equals("age");
+        boolean isDifference = kernelName(call).equals("microsBetween") || ClockConditions.isAge(call);
         if (!isDifference && !isComparison(call)) {
             return false;
         } else if (operand(call, 0).equals(operand(call, 1))) {
@@ -237,9 +251,7 @@ final class ClockUnits {
             return false;
         }
         return isDifference
-                ? left.isExact()
-                        && right.isExact()
-                        && (left.equals(right) || !kernelName(call).equals("age"))
+                ? left.isExact() && right.isExact() && (left.equals(right) || !ClockConditions.isAge(call))
                 : (left.isExact() && right.isExact())
                         || left.mostMicros < right.leastMicros
                         || right.mostMicros < left.leastMicros;

@@ -77,6 +77,11 @@ public record ClockConditions(List<Expression> others, List<Expression> rising, 
                 : "";
     }
 
+    /** Whether it is PostgreSQL's {@code age}. The first two operands are local times, and a third says whether the result is negative. */
+    public static boolean isAge(Expression value) {
+        return kernelName(value).equals("age") || kernelName(value).equals("signedAge");
+    }
+
     /** The text of a literal; empty for anything else. */
     public static String textOf(Expression value) {
         return value instanceof Literal literal && literal.value() != null
@@ -196,7 +201,7 @@ public record ClockConditions(List<Expression> others, List<Expression> rising, 
         String kernel = kernelName(interval);
         if (kernel.equals("elapsed") && (field.equals("day") || field.equals("epoch"))) {
             return trend(((Call) interval).operands().get(0));
-        } else if (kernel.equals("age") && (field.equals("year") || field.equals("epoch"))) {
+        } else if (isAge(interval) && (field.equals("year") || field.equals("epoch"))) {
             List<Expression> times = ((Call) interval).operands();
             return trend(times.get(0)).and(trend(times.get(1)).reversed());
         }

@@ -74,10 +74,12 @@ public final class CalendarPieces {
         return pieces;
     }
 
-    /** For the length of {@link IntervalKernels#age}, in which every month has 30 days. */
-    public static List<Long> ofAge(long later, long earlier) {
+    /** For the length of {@link IntervalKernels#signedAge}, in which every month has 30 days. */
+    public static List<Long> ofAge(long later, long earlier, boolean isNegative) {
         return List.of(
-                (long) Interval.parse(IntervalKernels.age(later, earlier)).months(),
+                isNegative ? 0L : 1L,
+                (long) Interval.parse(IntervalKernels.signedAge(later, earlier, isNegative))
+                        .months(),
                 DateKernels.dateTrunc("month", later),
                 DateKernels.dateTrunc("month", earlier));
     }

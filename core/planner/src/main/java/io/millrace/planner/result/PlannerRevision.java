@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record PlannerRevision(
         int number,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String versionId) {
-    public static final PlannerRevision CURRENT = new PlannerRevision(11, null);
+    public static final PlannerRevision CURRENT = new PlannerRevision(12, null);
     public static final PlannerRevision UNKNOWN = new PlannerRevision(0, null);
 
     /** Whether a later planner has corrected results, so that a plan of this one is trusted only if it computes the same. */

@@ -9,6 +9,7 @@ import java.time.Period;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.zone.ZoneOffsetTransition;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
@@ -76,6 +77,11 @@ record CalendarEdge(String zone, Instant start, List<Instant> ends, List<TableDa
                 edge.minus(Duration.ofHours(random.nextInt(50, 100))),
                 ends,
                 List.of(new TableData(table, PostgresTables.changes(table.stream(), columns, 5, random))));
+    }
+
+    boolean repeatsAnHour() {
+        ZoneOffsetTransition next = ZoneId.of(zone).getRules().nextTransition(start);
+        return next.getInstant().equals(ends.get(1)) && next.getDuration().toHours() == -1;
     }
 
     List<InputTable> tables() {

@@ -89,6 +89,33 @@ class PostgresClockTest {
         }
     }
 
+    /** There, the local times are in another order than the instants. The result also depends on the length of the month. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Europe/Berlin", "America/Santiago"})
+    void ageFollowsTheClockThroughTheRepeatedHour(String zone) throws Exception {
+        CalendarEdge edge = LongStream.iterate(0, seed -> seed + 1)
+                .mapToObj(CalendarEdge::draw)
+                .filter(each -> each.zone().equals(zone) && each.repeatsAnHour())
+                .findFirst()
+                .orElseThrow();
+        Instant change = edge.ends().get(1);
+        List<Instant> ends = Stream.of(-3_000_000, -600_000, 0, 60_000, 600_001, 1_500_000)
+                .map(change::plusMillis)
+                .toList();
+        compare(
+                new Scene(
+                        PostgresView.session(edge.tables(), edge.zone()),
+                        edge.zone(),
+                        edge.data(),
+                        change.minusSeconds(7_200),
+                        ends),
+                List.of(
+                        "SELECT id FROM times WHERE age(now(), at) > interval '5 min'",
+                        "SELECT id, age(at, now()) < interval '-5 min' AS is_old FROM times",
+                        "SELECT id, extract(month FROM age(now(), at)) AS m, extract(minute FROM age(at, now())) AS n FROM times"),
+                2);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -4,7 +4,6 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.planner.postgres.value.Value.kernel;
 import static java.util.Objects.requireNonNull;
 
-import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.postgres.Interval;
 import io.millrace.plan.postgres.TimeUnits;
 import io.millrace.plan.type.Kind;
@@ -135,9 +134,7 @@ public final class TimeOperators {
     static Value age(Casts casts, Value later, Value earlier) {
         Value to = casts.to(later, Kind.TIMESTAMP);
         Value from = casts.to(earlier, Kind.TIMESTAMP);
-        if (casts.hasEqualDays(later.type())
-                || ClockConditions.readsClock(later.expression())
-                || ClockConditions.readsClock(earlier.expression())) {
+        if (casts.hasEqualDays(later.type())) {
             return kernel("age", Type.INTERVAL, to, from);
         }
         return kernel(
