@@ -7,6 +7,7 @@ import io.javalin.config.RoutesConfig;
 import io.millrace.access.Rights;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.http.HttpListener;
+import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
+import org.eclipse.jetty.server.Connector;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,8 +64,11 @@ class HttpListenerTest {
     void aStopWaitsForARequest() throws Exception {
         CountDownLatch began = new CountDownLatch(1);
         try (HttpListener listener = serving(routes -> routes.get("/", call -> {
+                    Connector connector = ServletContextRequest.getServletContextRequest(call.req())
+                            .getConnectionMetaData()
+                            .getConnector();
                     began.countDown();
-                    Thread.sleep(300);
+                    Await.until("the server to begin its stop", connector::isShutdown);
                     call.result("done");
                 }));
                 Socket client = get(listener, "/")) {

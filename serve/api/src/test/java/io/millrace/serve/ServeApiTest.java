@@ -510,6 +510,16 @@ class ServeApiTest {
                 .containsExactly(text, text, text, latin);
     }
 
+    @Test
+    void aFilterIsNotDroppedForAnUnknownEncoding() throws Exception {
+        fillRevenue();
+        for (String type : List.of("text/plain; charset=klingon", "text/plain; charset")) {
+            var answer = api.raw(api.request(REVENUE + "?country=Germany").header("Content-Type", type));
+            assertThat(answer.statusCode()).isEqualTo(415);
+            assertThat(answer.body()).contains("unsupported_charset");
+        }
+    }
+
     private int post(String text, Charset charset, String type) throws Exception {
         return api.raw(api.request("/api/topics/orders")
                         .header("Content-Type", type)

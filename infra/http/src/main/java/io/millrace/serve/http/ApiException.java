@@ -38,6 +38,11 @@ public final class ApiException extends RuntimeException {
                 NearestName.hint(name, names, none));
     }
 
+    /** A failure of the server, whose cause is in its log. */
+    static ApiException internal(int status) {
+        return new ApiException(status, "internal", "The server failed on this request.", "The server's log says why.");
+    }
+
     /** The status of the answer. */
     public int status() {
         return status;

@@ -20,6 +20,7 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
@@ -170,6 +171,8 @@ public final class HttpListener implements AutoCloseable {
                 trusted.require(context);
             }
         });
+        // Javalin decodes query parameters in the body's encoding, and drops them all if it does not know that.
+        routes.before(RequestCharset::of);
         if (logins != null) {
             logins.addTo(routes);
         } else {
@@ -259,8 +262,10 @@ public final class HttpListener implements AutoCloseable {
             running.setStopTimeout(wait.toMillis());
             try {
                 running.stop();
-            } catch (Exception e) {
+            } catch (TimeoutException e) {
                 LOG.debug("The server on port {} has stopped with requests in progress.", port, e);
+            } catch (Exception e) {
+                LOG.warn("The server on port {} has not stopped cleanly.", port, e);
             }
         }
     }

@@ -1,8 +1,6 @@
 package io.millrace.serve.http;
 
-import io.millrace.base.Json;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -24,8 +22,7 @@ final class MalformedRequests implements Request.Handler {
                         "The address and the headers have more than " + (HttpListener.MAX_HEADER_BYTES >> 10) + " KB.",
                         "Put fewer claims into the token, or send fewer cookies or filters.");
             case HttpStatus.INTERNAL_SERVER_ERROR_500, HttpStatus.SERVICE_UNAVAILABLE_503 ->
-                new ApiException(
-                        status, "internal", "The server failed on this request.", "The server's log says why.");
+                ApiException.internal(status);
             default ->
                 new ApiException(
                         status,
@@ -36,9 +33,9 @@ final class MalformedRequests implements Request.Handler {
                                 + ".",
                         "Check the address and the headers.");
         };
-        response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
-        byte[] body = Json.mapper().valueToTree(error.body()).toString().getBytes(StandardCharsets.UTF_8);
-        response.write(true, ByteBuffer.wrap(body), callback);
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, JsonResponses.TYPE);
+
+        response.write(true, ByteBuffer.wrap(JsonResponses.bytes(error.body())), callback);
         return true;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.serve.http;
 
+import io.javalin.http.Context;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -7,11 +8,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.CodingErrorAction;
-import java.nio.charset.IllegalCharsetNameException;
 import java.nio.charset.StandardCharsets;
-import java.nio.charset.UnsupportedCharsetException;
 import java.util.Arrays;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +23,8 @@ final class BodyText {
     private BodyText() {}
 
     /** The body as it is if it is UTF-8, else written anew; without a byte order mark. */
-    static byte[] utf8(byte[] body, @Nullable String contentType) {
-        Charset charset = charset(body, contentType);
+    static byte[] utf8(byte[] body, Context context) {
+        Charset charset = charset(body, context);
         byte[] text = withoutMark(body, charset);
         if (charset.equals(StandardCharsets.UTF_8)) {
             decode(text, charset, null);
@@ -37,7 +35,7 @@ final class BodyText {
         return utf8.toByteArray();
     }
 
-    private static Charset charset(byte[] body, @Nullable String contentType) {
+    private static Charset charset(byte[] body, Context context) {
         int first = body.length > 0 ? body[0] & 0xFF : -1;
         int second = body.length > 1 ? body[1] & 0xFF : -1;
         if (first == 0xFE && second == 0xFF) {
@@ -51,29 +49,7 @@ final class BodyText {
         } else if (first > 0 && second == 0) {
             return StandardCharsets.UTF_16LE;
         }
-        return named(contentType);
-    }
-
-    private static Charset named(@Nullable String contentType) {
-        for (String part : contentType == null ? new String[0] : contentType.split(";")) {
-            String parameter = part.strip().toLowerCase(Locale.ROOT);
-            if (parameter.startsWith("charset=")) {
-                String name = parameter
-                        .substring("charset=".length())
-                        .replace("\"", "")
-                        .strip();
-                try {
-                    return Charset.forName(name);
-                } catch (IllegalCharsetNameException | UnsupportedCharsetException e) {
-                    throw new ApiException(
-                            415,
-                            "unsupported_charset",
-                            "The encoding '" + name + "' is not supported.",
-                            "Send it as UTF-8.");
-                }
-            }
-        }
-        return StandardCharsets.UTF_8;
+        return RequestCharset.of(context);
     }
 
     private static byte[] withoutMark(byte[] body, Charset charset) {

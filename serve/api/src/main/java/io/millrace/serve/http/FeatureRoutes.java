@@ -58,6 +58,6 @@ final class FeatureRoutes {
                     "The body is larger than " + FeatureRequest.MAX_BYTES + " bytes.",
                     "Split it into several requests.");
         }
-        return BodyText.utf8(body, context.header("Content-Type"));
+        return BodyText.utf8(body, context);
     }
 }

@@ -63,10 +63,7 @@ final class HttpServer {
         config.exception(HttpResponseException.class, (e, context) -> answer.accept(context, refused(context, e)));
         config.exception(Exception.class, (e, context) -> {
             LOG.error("Request failed: {} {}", context.method(), context.path(), e);
-            answer.accept(
-                    context,
-                    new ApiException(
-                            500, "internal", "The server failed on this request.", "The server's log says why."));
+            answer.accept(context, ApiException.internal(500));
         });
     }
 

@@ -154,7 +154,7 @@ final class SqlRoutes {
                     "Send a shorter query.");
         }
         try {
-            return Json.exactMapper().readTree(BodyText.utf8(body, context.header("Content-Type")));
+            return Json.exactMapper().readTree(BodyText.utf8(body, context));
         } catch (JsonProcessingException e) {
             throw malformed("The body is not JSON: " + e.getOriginalMessage());
         }

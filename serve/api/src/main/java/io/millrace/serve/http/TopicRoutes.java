@@ -32,7 +32,7 @@ final class TopicRoutes {
 
     private void write(Context context) throws IOException {
         String topic = context.pathParam("topic");
-        byte[] body = BodyText.utf8(readBody(context, maxBodyBytes), context.header("Content-Type"));
+        byte[] body = BodyText.utf8(readBody(context, maxBodyBytes), context);
         rights.require(context, AclOperation.WRITE, topic);
         List<EventWriter.Event> events = new EventBody(body, keyNames(context), maxEventBytes).events();
         try {
