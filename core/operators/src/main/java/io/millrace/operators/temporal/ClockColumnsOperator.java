@@ -116,7 +116,7 @@ public final class ClockColumnsOperator extends ClockedOperator {
     private void show(int slot, long untilMillis) {
         shownMillis[slot] = nowMillis;
         changeMillis[slot] = untilMillis;
-        timers.add(untilMillis, slot);
+        schedule(slot);
     }
 
     @Override

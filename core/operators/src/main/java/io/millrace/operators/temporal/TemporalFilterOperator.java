@@ -168,7 +168,7 @@ public final class TemporalFilterOperator extends ClockedOperator {
     @Override
     void advanceClock(Output output) {
         nowMillis = firesUntil(Long.MIN_VALUE);
-        while (!timers.isEmpty() && timers.firstTime() <= nowMillis) {
+        while (nextTimerMillis() <= nowMillis) {
             int[] due = takeDue();
             if (due.length > 0) {
                 fire(due, output);
@@ -179,7 +179,7 @@ public final class TemporalFilterOperator extends ClockedOperator {
     /** At most a batch. */
     private int[] takeDue() {
         Set<Integer> due = new LinkedHashSet<>(); // a slot that was used again can have two equal timers
-        while (due.size() < Limits.BATCH_ROWS && !timers.isEmpty() && timers.firstTime() <= nowMillis) {
+        while (due.size() < Limits.BATCH_ROWS && nextTimerMillis() <= nowMillis) {
             long time = timers.firstTime();
             int slot = timers.removeFirst(rows);
             if (copies[slot] > 0 && dueMillis(slot) == time) {

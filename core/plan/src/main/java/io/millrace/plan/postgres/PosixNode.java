@@ -28,7 +28,7 @@ sealed interface PosixNode {
     }
 
     default boolean captures() {
-        return false;
+        return parts().stream().anyMatch(PosixNode::captures);
     }
 
     /** The nodes that it consists of. */
@@ -137,11 +137,6 @@ sealed interface PosixNode {
             }
             return Greed.NONE;
         }
-
-        @Override
-        public boolean captures() {
-            return parts.stream().anyMatch(PosixNode::captures);
-        }
     }
 
     record Choice(List<PosixNode> parts) implements PosixNode {
@@ -155,11 +150,6 @@ sealed interface PosixNode {
         @Override
         public Greed greed() {
             return Greed.LONGEST;
-        }
-
-        @Override
-        public boolean captures() {
-            return parts.stream().anyMatch(PosixNode::captures);
         }
     }
 
@@ -191,11 +181,6 @@ sealed interface PosixNode {
                 ends.or(newest);
             }
             return ends;
-        }
-
-        @Override
-        public boolean captures() {
-            return body.captures();
         }
 
         /** What remains after one repetition. */

@@ -245,12 +245,16 @@ final class JobFiles {
 
     /** A job cannot continue when a table that it reads gets a new topic, as these do if they start from scratch. */
     void requireNoOtherJobReads(Map<String, PlannedScript> scripts) {
-        for (PlannedTable table : servedTables(scripts.values())) {
-            String topic = ServedOptions.topic(table.name(), table.options());
-            for (Deployment other : folder.all()) {
-                if (!isOwn(other)
-                        && folder.spec(other).pipelines().stream()
-                                .anyMatch(each -> each.tables().read().containsValue(topic))) {
+        List<PlannedTable> tables = servedTables(scripts.values());
+        for (Deployment other : folder.all()) {
+            if (isOwn(other)) {
+                continue;
+            }
+            Set<String> read = folder.spec(other).pipelines().stream()
+                    .flatMap(each -> each.tables().read().values().stream())
+                    .collect(Collectors.toSet());
+            for (PlannedTable table : tables) {
+                if (read.contains(ServedOptions.topic(table.name(), table.options()))) {
                     throw new MillraceException(
                             ErrorCode.IN_USE,
                             "The table " + table.name() + " would be computed again, and the job " + other.name()
