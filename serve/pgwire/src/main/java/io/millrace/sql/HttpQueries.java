@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.millrace.base.SearchPath;
 import io.millrace.plan.postgres.TextType;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.serve.http.ApiException;
 import io.millrace.serve.http.SqlQueries;
 import io.millrace.serve.table.ServedTables;
@@ -19,7 +20,6 @@ import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.ResultColumn;
@@ -159,8 +159,7 @@ final class HttpQueries implements SqlQueries {
         };
         String message = String.valueOf(failure.getMessage());
         if (failure.offset() >= 0) {
-            String[] lines = sql.substring(0, sql.offsetByCodePoints(0, failure.offset()))
-                    .split("\n", -1);
+            String[] lines = sql.substring(0, failure.offset()).split("\n", -1);
             message = "Line " + lines.length + ", column " + (lines[lines.length - 1].length() + 1) + ": " + message;
         }
         return SqlQueries.failure(

@@ -10,6 +10,7 @@ import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
+import io.millrace.sql.exec.Explain;
 import io.millrace.sql.exec.ReadEnvironment;
 import io.millrace.sql.exec.ReadPlan;
 import io.millrace.sql.plan.QuerySyntax;
@@ -104,7 +105,7 @@ public final class MomentQueries {
         };
         ReadEnvironment environment = ReadEnvironment.of(session);
         try {
-            return database.run(List.of(), plan, environment, plan.columns(), context);
+            return database.run(plan, Explain.NO, environment, plan.columns(), context);
         } catch (UnprintableException e) {
             throw new SqlFailure(SqlState.NOT_SUPPORTED, String.valueOf(e.getMessage()));
         }

@@ -181,7 +181,7 @@ class AccessPathsTest {
 
     @ParameterizedTest
     @EnumSource
-    void duckDbGetsOnlyTheTextOfAQueryOfTheCatalog(SqlDialect dialect) throws SQLException {
+    void theBinderReadsEveryQueryAlsoOfTheCatalog(SqlDialect dialect) throws SQLException {
         try (OrderTables tables = new OrderTables(dialect, false);
                 Connection client = tables.project.connect("")) {
             Shop.table(tables.project.tables, "pg_notes", "id INT", "pg_class INT");
@@ -190,20 +190,16 @@ class AccessPathsTest {
                     "SELECT hash(1) AS pg_class",
                     "WITH pg_class AS (SELECT 1) SELECT hash(1) FROM pg_class",
                     "SELECT hash(pg_class) FROM pg_notes",
+                    "SELECT hash(oid) FROM pg_class",
+                    "SELECT internal(1) FROM pg_class",
                     "UPDATE items SET quantity = hash(1) WHERE line = 1")) {
                 assertThat(Shop.error(client, sql)).as(sql).startsWith("42883");
             }
-            for (String sql : List.of(
-                    "SELECT * FROM pg_class, items",
-                    "SELECT (SELECT count(*) FROM public.pg_notes) FROM information_schema.tables",
-                    "SELECT has_table_privilege('items', 'select') FROM items")) {
-                assertThat(Shop.error(client, sql))
-                        .as(sql)
-                        .startsWith("0A000")
-                        .contains("a query of the catalog cannot also read");
-            }
-            assertThat(Shop.error(client, "SELECT (WITH items AS (SELECT 1) SELECT 1) FROM pg_class, items"))
-                    .startsWith("0A000");
+            assertThat(
+                            Shop.rows(
+                                    client,
+                                    "SELECT lpad(table_name, 9, '.'), (SELECT count(*) FROM pg_notes) FROM information_schema.tables WHERE table_name LIKE 'pg%'"))
+                    .containsExactly(".pg_notes|0");
             assertThat(Shop.error(client, "SELECT * FROM missing")).startsWith("42P01");
             assertThat(Shop.error(client, "SELECT missing FROM items")).startsWith("42703");
             assertThat(Shop.rows(client, "SELECT has_table_privilege('items', 'select'), 'items'::regclass::text"))

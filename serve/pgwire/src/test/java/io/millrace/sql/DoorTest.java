@@ -192,17 +192,13 @@ class DoorTest {
                     "SELECT current_setting('secret_directory')",
                     "SELECT \"current_setting\"('threads')",
                     "SELECT ('threads').current_setting()",
-                    "SELECT millrace_format('[\"%9s\", 1]', 100)",
+                    "SELECT millrace_kernel('1')",
+                    "SELECT * FROM millrace_catalog.served_tables",
                     "SELECT set_config('enable_external_access', 'true', false)",
                     "SELECT * FROM pg_stat_user_tables_rows",
                     "SELECT * FROM enable_logging()",
                     "SELECT (SELECT * FROM query('SELECT 1'))")) {
                 assertThat(error(db, sql)).as(sql).matches("(?s)(42501|42P01|42704|0A000|42601|42883).*");
-                if (sql.startsWith("SELECT")) { // DuckDB gets this text
-                    assertThat(error(db, "SELECT * FROM pg_class, (" + sql + ") AS t"))
-                            .as(sql)
-                            .matches("(?s)(42501|42P01|42704|0A000).*");
-                }
             }
             own.setSoTimeout(1);
             assertThatThrownBy(own::accept).isInstanceOf(SocketTimeoutException.class);

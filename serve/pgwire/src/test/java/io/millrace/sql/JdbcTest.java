@@ -326,10 +326,9 @@ class JdbcTest {
                 .startsWith("53200");
         assertThat(error(db, "SELECT " + "(".repeat(200) + "1" + ")".repeat(200)))
                 .startsWith("54000");
-        assertThat(error(db, "SELECT id" + "::float8::text".repeat(12) + " FROM (SELECT oid AS id FROM pg_class) c"))
+        assertThat(error(db, "SELECT id" + "::regclass::text".repeat(12) + " FROM (SELECT oid AS id FROM pg_class) c"))
                 .startsWith("54000");
-        assertThat(error(db, "SELECT " + "substr(".repeat(30) + "relname" + ", 1, 2)".repeat(30) + " FROM pg_class"))
-                .startsWith("54000");
+
         for (String write : List.of(
                 "DELETE FROM shop_orders",
                 "DROP VIEW shop_orders",

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.sql.table.JsonFields;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.BinaryValues;
 import io.millrace.sql.type.ResultColumn;
@@ -43,8 +43,8 @@ class ParsersTest {
     void aTextIsRefusedOrMeansTheSameWhenWrittenAgain() {
         for (int i = 0; i < ROUNDS; i++) {
             String text = text();
-            assertThat(Statements.of(Token.string(text)).get(0))
-                    .extracting(Token::text)
+            assertThat(Statements.of(Token.literal(text)).get(0))
+                    .extracting(Token::value)
                     .containsExactly(text);
             List<List<Token>> statements;
             try {
@@ -53,10 +53,10 @@ class ParsersTest {
                 continue;
             }
             for (List<Token> tokens : statements) {
-                List<String> written = tokens.stream().map(Token::sql).toList();
+                List<String> written = tokens.stream().map(Token::text).toList();
                 assertThat(Statements.of(String.join(" ", written)).get(0))
                         .as(text)
-                        .extracting(Token::sql)
+                        .extracting(Token::text)
                         .isEqualTo(written);
             }
         }

@@ -104,7 +104,7 @@ class PostgresComparisonTest {
     void theCatalogHasPostgresColumnsAndTypes() throws Exception {
         // Later versions have other columns.
         boolean hasAll = postgres.getMetaData().getDatabaseMajorVersion() == 15;
-        for (String line : lines("duck/relations.txt")) {
+        for (String line : lines("plan/relations.txt")) {
             if (!line.startsWith(" ") && !line.startsWith("pg_stat_statements")) {
                 String query = "SELECT * FROM " + line.substring(0, line.indexOf(' '));
                 List<String> ours = columns(millrace, query);
@@ -232,7 +232,7 @@ class PostgresComparisonTest {
                         .replaceAll("xid|regtype", "oid")
                         .replaceAll("_char|anyarray", "_text")
                         .replaceAll("(.*)vector", "_$1");
-                boolean isFunction = result.getColumnLabel(i).matches("typ(in|out)put");
+                boolean isFunction = result.getColumnLabel(i).matches("typ(input|output|receive|send)");
                 columns.add(result.getColumnLabel(i) + " " + type.replace("regproc", isFunction ? "text" : "oid"));
             }
         }

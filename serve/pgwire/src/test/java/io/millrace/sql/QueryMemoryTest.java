@@ -14,8 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -32,7 +30,7 @@ class QueryMemoryTest {
 
     private static final String X = "'" + "x".repeat(100_000) + "'";
 
-    private static final List<String> PLANNED = List.of(
+    private static final List<String> REFUSED = List.of(
             "SELECT length(repeat('x', 1000000000))",
             "SELECT length(repeat(repeat('x', 100000), 100000))",
             "SELECT length(lpad(name, 2000000000, 'y')) FROM (VALUES ('a'), ('b')) t(name)",
@@ -40,60 +38,30 @@ class QueryMemoryTest {
             "SELECT array_agg(i) FROM generate_series(1, 2000000) t(i)",
             "SELECT sum(length(repeat('x', 1000000 + i))) FROM generate_series(1, 5000) t(i)",
             "SELECT sum(length(s || i)) FROM (SELECT repeat('x', 1000000) AS s) r, generate_series(1, 5000) t(i)",
-            "WITH RECURSIVE t(s) AS (SELECT 'x' UNION ALL SELECT s || s FROM t) SELECT max(length(s)) FROM t");
-
-    /** DuckDB gets these as text, since they are asked together with the catalog. */
-    private static final List<String> OF_CATALOG = List.of(
-            "SELECT sum(length(s || i)) FROM (SELECT " + X + " AS s), generate_series(1, 5000) t(i)",
+            "WITH RECURSIVE t(s) AS (SELECT 'x' UNION ALL SELECT s || s FROM t) SELECT max(length(s)) FROM t",
             "SELECT length(replace(" + X + ", 'x', " + X + "))",
-            "SELECT length(format('%2000000000s', 1))",
             "SELECT sum(length(format('%*s', 1000000 + i, 1))) FROM generate_series(1, 5000) t(i)",
             "SELECT length(format('" + "%1$s".repeat(10_000) + "', " + X + "))",
-            "SELECT length(s) FROM " + "(SELECT s || s AS s FROM ".repeat(34) + "(SELECT 'x' AS s)" + ")".repeat(34),
-            "SELECT list(i) FROM generate_series(1, 2000000) t(i)",
-            "WITH RECURSIVE t(s) AS (SELECT 'x' UNION ALL SELECT s || s FROM t) SELECT max(length(s)) FROM t");
-
-    /** A query of the catalog cannot have these at all. */
-    private static final List<String> UNAVAILABLE = Stream.of(
-                    "SELECT length(repeat('x', 1000000000))",
-                    "SELECT length(('x').\"REPEAT\"(1000 * 1000 * 1000))",
-                    "SELECT length(lpad('x', 2000000000, 'y'))",
-                    "SELECT len(range(2000000000))",
-                    "SELECT len(generate_series(2000000000, 1, -1))",
-                    "SELECT * FROM unnest(system.main.generate_series(1, 2000000000))",
-                    "SELECT len(list_resize([1], 1000000000))",
-                    "SELECT [[y FOR y IN x] FOR x IN [[1]]]",
-                    "SELECT length(printf('%2000000000d', 1))",
-                    "SELECT length(('{:2000000000}').format(1))",
-                    "SELECT NULL::INT[100000][100000] IS NULL")
-            .map(QueryMemoryTest::withCatalog)
-            .toList();
-
-    private static final String LONG_SERIES = withCatalog("SELECT generate_series(1, 2000000000)");
-
-    private static final List<String> REFUSED = Stream.concat(
-                    PLANNED.stream(), OF_CATALOG.stream().map(QueryMemoryTest::withCatalog))
-            .toList();
-
-    private static String withCatalog(String query) {
-        return "WITH unread AS (SELECT * FROM pg_am) SELECT * FROM (" + query + ") AS asked";
-    }
+            "SELECT length(s) FROM " + "(SELECT s || s AS s FROM ".repeat(34) + "(SELECT amname AS s FROM pg_am) r"
+                    + ") r".repeat(34));
 
     private static Map<String, String> answered() {
         Map<String, String> answers = new LinkedHashMap<>();
-        answers.put("SELECT sum(n + 1) FROM (SELECT generate_series(1, 1600) AS n)", "[1282400]");
+        answers.put("SELECT sum(n + 1) FROM (SELECT generate_series(1, 1600) AS n) t", "[1282400]");
         answers.put("SELECT count(*) FROM generate_series(1, 3000000)", "[3000000]");
         answers.put(
                 "SELECT count(*) FROM pg_type WHERE typname = ANY(ARRAY[" + "'a_long_name_of_a_table', ".repeat(5_000)
                         + "'int4'])",
                 "[1]");
         answers.put(
-                "SELECT string_agg(i::TEXT, '' ORDER BY i), list(i ORDER BY i) FROM generate_series(0, 2) t(i)",
+                "SELECT string_agg(i::TEXT, '' ORDER BY i), array_agg(i ORDER BY i) FROM generate_series(0, 2) t(i)",
                 "[\"012\",[0,1,2]]");
-        Map<String, String> all = new LinkedHashMap<>();
-        answers.forEach((query, answer) -> all.put(withCatalog(query), answer));
-        all.put("SELECT length(repeat('x', 1000000))", "[1000000]");
-        return all;
+        answers.put("SELECT length(repeat('x', 1000000))", "[1000000]");
+        answers.put(
+                "SELECT sum(length(s || i)) FROM (SELECT " + X + " AS s) r, generate_series(1, 5000) t(i)",
+                "[500018893]");
+        answers.put("SELECT generate_series(1, 2000000000) FROM pg_am", "generate_series returns at most");
+        return answers;
     }
 
     @Test
@@ -121,14 +89,8 @@ class QueryMemoryTest {
         }
         String said = Files.readString(output);
         for (String query : REFUSED) {
-            assertThat(said)
-                    .containsAnyOf(
-                            query + " => the query needs too much memory",
-                            query + " => queries have used up their memory");
+            assertThat(said).contains(query + " => the query needs too much memory");
         }
-        UNAVAILABLE.forEach(
-                query -> assertThat(said).containsPattern(Pattern.quote(query) + " => .* is not available here"));
-        assertThat(said).contains(LONG_SERIES + " => a series of more than");
         answered().forEach((query, answer) -> assertThat(said).contains(query + " => " + answer));
         assertThat(Long.parseLong(said.replaceAll("(?s).*VmHWM:\\s*(\\d+).*", "$1")))
                 .as(said)
@@ -141,8 +103,7 @@ class QueryMemoryTest {
 
         public static void main(String[] arguments) throws IOException {
             List<String> queries = new ArrayList<>(REFUSED);
-            queries.addAll(UNAVAILABLE);
-            queries.add(LONG_SERIES);
+
             queries.addAll(answered().keySet());
             try (SqlEndpoint endpoint = SqlEndpoint.open(HttpAddress.onThisMachine(0), Shop.tables())) {
                 for (String query : queries) {

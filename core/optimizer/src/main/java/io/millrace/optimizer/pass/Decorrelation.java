@@ -169,7 +169,7 @@ public final class Decorrelation {
         LogicalNode rows = share(left, outer, provider);
         SharedNode.Definition domain =
                 new SharedNode.Definition(new AggregateNode(provider.get(0), parameters, List.of()));
-        DomainPushdown.Bound bound = new DomainPushdown(context, domain, parameters).push(right);
+        DomainPushdown.Bound bound = new DomainPushdown(context, domain, parameters, isRead).push(right);
         return new JoinNode(
                 type,
                 rows,

@@ -21,6 +21,7 @@ import io.millrace.optimizer.logical.LookupJoinNode;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.optimizer.logical.RecursionNode;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.SetOperationNode;
 import io.millrace.optimizer.logical.SharedNode;
@@ -29,12 +30,15 @@ import io.millrace.optimizer.logical.TableFunctionNode;
 import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.optimizer.logical.ValuesNode;
 import io.millrace.optimizer.logical.WindowNode;
+import io.millrace.optimizer.logical.WorkingTableNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -52,9 +56,13 @@ final class DomainPushdown {
     private final PlanningContext context;
     private final SharedNode.Definition domain;
     private final List<Column> outer;
+    private final boolean isRead;
+    /** The recursions that carry the domain through their iterations. Only a read can have one. */
+    private final Set<String> recursions = new HashSet<>();
 
     /** @param domain has the distinct values of the outer columns */
-    DomainPushdown(PlanningContext context, SharedNode.Definition domain, List<Column> outer) {
+    DomainPushdown(PlanningContext context, SharedNode.Definition domain, List<Column> outer, boolean isRead) {
+        this.isRead = isRead;
         this.context = context;
         this.domain = domain;
         this.outer = outer;
@@ -68,6 +76,11 @@ final class DomainPushdown {
                     : values.with(new JoinNode(JoinType.INNER, values.node, node, TRUE));
         } else if (node instanceof JoinNode join) {
             return join(join);
+        } else if (node instanceof RecursionNode recursion && isRead) {
+            return recursion(recursion);
+        } else if (node instanceof WorkingTableNode working) {
+            List<Column> parameters = context.copies(outer);
+            return new Bound(new WorkingTableNode(working.name(), concat(working.columns(), parameters)), parameters);
         } else if (node instanceof SetOperationNode union) {
             List<Bound> inputs = map(union.inputs(), this::push);
             List<Column> parameters = context.copies(outer);
@@ -108,7 +121,29 @@ final class DomainPushdown {
     }
 
     private boolean isCorrelated(LogicalNode tree) {
-        return !Collections.disjoint(tree.outerIds(), Column.ids(outer));
+        return !Collections.disjoint(tree.outerIds(), Column.ids(outer))
+                || (!recursions.isEmpty() && readsRecursion(tree));
+    }
+
+    private boolean readsRecursion(LogicalNode tree) {
+        return tree instanceof WorkingTableNode working
+                ? recursions.contains(working.name())
+                : tree.inputs().stream().anyMatch(this::readsRecursion);
+    }
+
+    private Bound recursion(RecursionNode recursion) {
+        recursions.add(recursion.name());
+        Bound input = push(recursion.input());
+        recursions.remove(recursion.name());
+        List<Column> parameters = context.copies(outer);
+        return new Bound(
+                new RecursionNode(
+                        input.node,
+                        recursion.name(),
+                        recursion.keepsDuplicates(),
+                        concat(recursion.operands(), input.parameters),
+                        concat(recursion.columns(), parameters)),
+                parameters);
     }
 
     private Bound domain() {

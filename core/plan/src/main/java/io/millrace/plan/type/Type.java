@@ -96,7 +96,10 @@ public record Type(Kind kind, LogicalType logical) {
 
     public static Type of(LogicalType given) {
         if (given instanceof NamedType named) {
-            return new Type(Kind.valueOf(named.name().toUpperCase(Locale.ROOT)), named.copy(true));
+            Kind kind = CatalogType.named(named.name())
+                    .map(type -> type.kind)
+                    .orElseGet(() -> Kind.valueOf(named.name().toUpperCase(Locale.ROOT)));
+            return new Type(kind, named.copy(true));
         } else if (given instanceof ArrayType array) {
             Type element = of(array.getElementType());
             return isMatrix(array) ? element.matrix() : element.array();
@@ -149,6 +152,11 @@ public record Type(Kind kind, LogicalType logical) {
         return NamedType.erased(logical);
     }
 
+    /** The simplest form from which {@link #of(LogicalType)} gives this type again. */
+    public LogicalType ofColumn() {
+        return CatalogType.of(this).isPresent() ? logical : flink();
+    }
+
     /** Of a type that is stored as text. */
     public TextType stored() {
         return TextType.of(logical).orElseThrow();
@@ -156,7 +164,12 @@ public record Type(Kind kind, LogicalType logical) {
 
     /** A scalar type without its precision or length. */
     public Type unmodified() {
-        return kind.isScalar() && !kind.isNamed() && !equals(MONEY) ? of(kind) : this;
+        return kind.isScalar()
+                        && !kind.isNamed()
+                        && !equals(MONEY)
+                        && CatalogType.of(this).isEmpty()
+                ? of(kind)
+                : this;
     }
 
     /** Whether equal values can be stored as different texts, each of which has to be shown as it is. */

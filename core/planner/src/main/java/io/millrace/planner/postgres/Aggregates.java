@@ -185,7 +185,7 @@ final class Aggregates {
     static Aggregation unplaced(String function, Type type, Value... arguments) {
         return unplaced(BuiltIns.call(
                 function,
-                type.flink().copy(!NEVER_NULL.contains(function)),
+                type.ofColumn().copy(!NEVER_NULL.contains(function)),
                 map(List.of(arguments), Value::expression)));
     }
 

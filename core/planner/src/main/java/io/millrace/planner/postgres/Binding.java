@@ -129,9 +129,7 @@ final class Binding {
         this.context = catalog.context();
         this.casts = new Casts(
                 settings.zone(),
-                function == null || function.schemas().isEmpty()
-                        ? catalog.types()
-                        : catalog.types().withSearchPath(function.schemas()),
+                function == null ? catalog.types() : catalog.types().withSearchPath(function.schemas()),
                 scales,
                 inputs != null);
         this.operators = new Operators(casts, inputs != null);
@@ -263,31 +261,37 @@ final class Binding {
     }
 
     /** The catalog's name for one in the body of a function; the written one if it does not exist. */
-    private List<String> meaning(List<String> written, Predicate<String> exists) {
-        SqlFunction function = callers.isEmpty() ? null : callers.get(callers.size() - 1);
-        return function == null || function.schemas().isEmpty()
-                ? written
-                : function.meanings(written).stream()
-                        .filter(exists)
-                        .findFirst()
-                        .map(List::of)
-                        .orElse(written);
+    private List<String> inBody(List<String> written, Predicate<String> exists) {
+        return caller().meanings(written).stream()
+                .filter(exists)
+                .findFirst()
+                .map(List::of)
+                .orElse(written);
+    }
+
+    /** The function whose body it binds. */
+    SqlFunction caller() {
+        return callers.get(callers.size() - 1);
     }
 
     List<String> tablePath(List<String> written) {
-        return meaning(
-                written,
-                name -> catalog.expandedView(List.of(name)).isPresent()
-                        || catalog.table(List.of(name)).isPresent());
+        return callers.isEmpty() ? catalog.relationName(written) : inBody(written, catalog::hasRelation);
+    }
+
+    /** The name by which the present function, if there is one, reads the table of a {@link #tablePath}. */
+    List<String> withRights(List<String> path) {
+        return callers.stream().anyMatch(SqlFunction::readsAsOwner) ? catalog.asOwner(flinkPath(path)) : path;
     }
 
     private String functionName(String written) {
-        return meaning(
-                        List.of(written),
-                        name -> !catalog.sqlFunctions(name, false).isEmpty()
-                                || catalog.inlineFunction(name).isPresent()
-                                || catalog.javaFunction(name).isPresent())
-                .get(0);
+        return callers.isEmpty()
+                ? catalog.functionName(written)
+                : inBody(
+                                List.of(written),
+                                name -> !catalog.sqlFunctions(name, false).isEmpty()
+                                        || catalog.inlineFunction(name).isPresent()
+                                        || catalog.javaFunction(name).isPresent())
+                        .get(0);
     }
 
     List<SqlFunction> sqlFunctions(String name) {

@@ -10,6 +10,7 @@ import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.lexer.Span;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.value.CatalogValues;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Value;
 import java.util.List;
@@ -67,7 +68,9 @@ public record BoundRead(
     static BoundRead of(Function<Binding, Block> query, Catalog catalog, List<Argument> arguments, boolean isGeneric) {
         ReadInputs inputs = new ReadInputs(arguments, isGeneric);
         Binding binding = Binding.forRead(catalog, inputs);
-        Block block = query.apply(binding).nestedInOrder(binding);
+        Block found = query.apply(binding);
+        Block block =
+                found.withValues(map(found.values(), CatalogValues::shown)).nestedInOrder(binding);
         return new BoundRead(
                 block.rows(),
                 block.names(),

@@ -19,6 +19,7 @@ import io.millrace.planner.postgres.syntax.TypeDefinition;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
+import io.millrace.planner.postgres.value.CatalogValues;
 import io.millrace.planner.postgres.value.Collations;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.Invalid;
@@ -398,6 +399,14 @@ final class ExpressionBinder {
             return binding.at(call.at(), () -> windowed(call, window));
         } else if (isAggregate(call)) {
             return grouped(call);
+        } else if (name.equals("user") && (!binding.isRead() || scope.hasColumn(name))) {
+            throw new Invalid(
+                    "'user' is not expected here", "It is a reserved word: as a name it is written \"user\".");
+        } else if (name.equals("information_schema._pg_expandarray")
+                && binding.isRead()
+                && selectList != null
+                && call.arguments().size() == 1) {
+            return numberedElement(selectList, bind(call.arguments().get(0)));
         }
         SqlCall inSql = SqlCall.of(binding, scope, this, call).orElse(null);
         if (inSql != null) {
@@ -443,6 +452,18 @@ final class ExpressionBinder {
         return Collations.derived(
                 Functions.has(name) ? Functions.call(casts, name, arguments) : binding.generic.call(name, arguments),
                 arguments);
+    }
+
+    /** An element {@code x} with its position {@code n}. All calls with one array in a select list give the same element. */
+    private Value numberedElement(SelectList list, Value array) {
+        Value size = binding.generic.call("cardinality", List.of(array));
+        Value position = list.unnest(SetFunctions.array(casts, "generate_series", List.of(Literals.integer(1), size)));
+        Value element = binding.operators.apply("[]", List.of(array, CatalogValues.subscript(array, position)));
+        return BuiltIns.of(
+                "ROW",
+                Type.record(List.of("x", "n"), List.of(element.type(), position.type())),
+                false,
+                List.of(element, position));
     }
 
     private void requireKnown(Expr.Call call) {

@@ -8,6 +8,7 @@ import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.optimizer.logical.Scalars.TRUE;
 import static io.millrace.optimizer.logical.Scalars.readsOnly;
 
+import io.millrace.base.SearchPath;
 import io.millrace.optimizer.build.LookupTable;
 import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Column;
@@ -208,9 +209,16 @@ final class FromBinder {
         return new Block(rows.node(), columns).inheriting(table.order()).nested(binding);
     }
 
+    /** No common table hides a relation whose name was written with its schema. */
+    private static List<String> inPublic(List<String> written, List<String> path) {
+        return written.size() > 1 && path.size() == 1 ? List.of(SearchPath.PUBLIC, path.get(0)) : path;
+    }
+
     private From table(Source.Table source, From visible) {
-        List<String> path = outer.commonTable(source.path()) == null ? binding.tablePath(source.path()) : source.path();
-        Catalog.Table table = outer.commonTable(path) == null
+        boolean isCommon = outer.commonTable(source.path()) != null;
+        List<String> found = isCommon ? source.path() : binding.tablePath(source.path());
+        List<String> path = isCommon ? found : inPublic(source.path(), binding.withRights(found));
+        Catalog.Table table = !isCommon
                         && binding.catalog.expandedView(Binding.flinkPath(path)).isEmpty()
                 ? binding.table(path, source.at())
                 : null;
@@ -222,8 +230,7 @@ final class FromBinder {
         From.Pairing pairing =
                 time == null ? From.Plain.TABLE : new From.Versioned(join -> versioned(join, time, rows));
         return From.of(
-                Objects.requireNonNullElse(
-                        source.alias().name(), source.path().get(source.path().size() - 1)),
+                Objects.requireNonNullElse(source.alias().name(), found.get(found.size() - 1)),
                 renamed(rows, source.alias(), source.at()),
                 table == null
                         ? List.of()

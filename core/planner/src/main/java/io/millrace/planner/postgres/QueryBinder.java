@@ -296,7 +296,7 @@ final class QueryBinder {
                         (i, first) -> binding.context.column(
                                 "column" + (i + 1),
                                 first.type()
-                                        .flink()
+                                        .ofColumn()
                                         .copy(literal.stream()
                                                 .anyMatch(row -> row.get(i).isNullable()))));
                 parts.add(new Block(

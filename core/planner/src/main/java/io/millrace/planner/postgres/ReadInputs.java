@@ -6,9 +6,11 @@ import static io.millrace.optimizer.logical.Lists.zip;
 
 import io.millrace.plan.type.Kind;
 import io.millrace.plan.type.Type;
+import io.millrace.planner.postgres.catalog.SqlFunction;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
+import io.millrace.planner.postgres.value.CatalogValues;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Value;
@@ -40,7 +42,7 @@ final class ReadInputs {
     static {
         List<List<Kind>> lock = List.of(List.of(Kind.INT8), List.of(Kind.INT4, Kind.INT4));
         stable(
-                "current_user session_user current_role current_schema current_catalog current_database version",
+                "user current_user session_user current_role current_schema current_catalog current_database version",
                 Kind.TEXT,
                 List.of(NONE));
         stable("current_setting", Kind.TEXT, List.of(ONE_TEXT, List.of(Kind.TEXT, Kind.BOOL)));
@@ -140,6 +142,13 @@ final class ReadInputs {
     @Nullable
     Value call(Expr.Call call, Binding binding, ExpressionBinder operands) {
         Casts casts = binding.casts;
+        SqlFunction caller = binding.callers.isEmpty() ? null : binding.caller();
+        if (caller != null && caller.isOfCatalog() && call.name().equals("internal")) {
+            return CatalogValues.call(
+                    caller.definition().name(),
+                    casts.type(caller.definition().result()),
+                    operands.bind(call.arguments()));
+        }
         Signature signature = FUNCTIONS.get(call.name());
         if (signature != null) {
             List<Value> values = operands.bind(map(call.arguments(), ReadInputs::withoutRegclass));

@@ -10,6 +10,7 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.type.Kind;
 import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.value.CatalogValues;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Value;
@@ -72,7 +73,8 @@ final class SelectedSets {
         } else if (areInStep) {
             Column column =
                     arrays.computeIfAbsent(array.expression(), value -> binding.context.column("array", value.type()));
-            return binding.operators.apply("[]", List.of(array.in(column), Value.of(position.reference())));
+            return binding.operators.apply(
+                    "[]", List.of(array.in(column), CatalogValues.subscript(array, Value.of(position.reference()))));
         } else if (!unnests.containsKey(array.expression())) {
             Unnest last =
                     unnests.values().stream().reduce((earlier, later) -> later).orElse(null);

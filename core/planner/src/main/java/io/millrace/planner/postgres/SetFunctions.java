@@ -7,6 +7,7 @@ import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
+import io.millrace.planner.postgres.value.CatalogValues;
 import io.millrace.planner.postgres.value.Collations;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.GenericFunctions;
@@ -112,14 +113,15 @@ final class SetFunctions {
         Value last =
                 new GenericFunctions(casts, new Operators(casts, false)).call("array_upper", arguments.subList(0, 2));
         Value one = Literals.integer(1);
-        Value ascending = kernel("integerSeries", Type.INT4.array(), one, last, one);
+        Value first = CatalogValues.subscript(arguments.get(0), one);
+        Value ascending = kernel("integerSeries", Type.INT4.array(), first, last, one);
         if (arguments.size() == 2) {
             return ascending;
         }
         Value isReversed = casts.implicit(arguments.get(2), Kind.BOOL);
         return BuiltIns.choice(
                 isReversed,
-                kernel("integerSeries", Type.INT4.array(), last, one, Literals.integer(-1)),
+                kernel("integerSeries", Type.INT4.array(), last, first, Literals.integer(-1)),
                 BuiltIns.onlyIf(BuiltIns.test("IS FALSE", isReversed), ascending));
     }
 

@@ -5,9 +5,12 @@ import io.millrace.planner.postgres.lexer.Lexer;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
-import io.millrace.sql.table.TableNames;
-import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.Statements;
+import io.millrace.planner.text.SourceText;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,18 +48,17 @@ final class PrintedSql {
 
     /** The existing relations in its FROM clauses, once for each place. */
     List<String> relations(List<String> path, Predicate<String> exists) {
-        List<String> found = new ArrayList<>();
-        try {
-            for (var statement : Statements.of(text)) {
-                var unused = TableNames.resolve(statement, written -> {
-                    resolve(written, path, exists).ifPresent(found::add);
-                    return Optional.empty();
-                });
-            }
-        } catch (SqlFailure e) {
-            throw unreadable(e);
-        }
-        return found;
+        List<Token> plain = tokens.stream().filter(token -> !token.is("only")).toList();
+        SqlStatement query = new SqlStatement(
+                StatementKind.QUERY,
+                SqlDialect.POSTGRES,
+                new SourceText(new SqlFile("query", text), text, List.of()),
+                plain,
+                List.of());
+        return StatementNames.writtenUses(query).stream()
+                .filter(use -> use.kind() == StatementNames.Kind.RELATION)
+                .flatMap(use -> resolve(use.path(), path, exists).stream())
+                .toList();
     }
 
     /** The existing functions that it calls. */

@@ -13,6 +13,7 @@ import io.millrace.plan.PlanNode;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.type.Type;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Statement;
@@ -31,7 +32,6 @@ import io.millrace.server.running.ProjectPipelineFactory;
 import io.millrace.server.running.ProjectReads;
 import io.millrace.sql.MomentQueries;
 import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.Token;
 import io.millrace.verify.Differences;
 import io.millrace.verify.RowPace;
 import java.time.Duration;
@@ -182,7 +182,7 @@ final class DuckDbComparison {
         try (ViewRows rows = new ViewRows(view.name(), columns, Set.of(), table.visibleKey())) {
             duckDb.run(query, zone, moments, table.columns(), rows::expect);
             duckDb.run(
-                    Clause.of("SELECT * FROM " + Token.name(view.name())).query(),
+                    Clause.of("SELECT * FROM " + Token.identifier(view.name())).query(),
                     zone,
                     moments,
                     table.columns(),

@@ -1,9 +1,9 @@
 package io.millrace.sql.copy;
 
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.TextValues;
 import java.nio.charset.Charset;
@@ -56,20 +56,21 @@ public record CopyOptions(
         Map<String, String> texts = new HashMap<>();
         Map<String, Set<String>> forced = new HashMap<>();
         while (!options.isAtEnd()) {
-            Token token = options.next();
-            String option =
-                    token.is("force") ? "force_" + (options.take("not") ? "not_" : "") + options.name() : lower(token);
+            Token token = options.take();
+            String option = token.is("force")
+                    ? "force_" + (options.accept("not") ? "not_" : "") + options.label()
+                    : lower(token);
             switch (option) {
                 case "format", "," -> {}
                 case "text", "csv", "binary" -> format = Format.valueOf(option.toUpperCase(Locale.ROOT));
                 case "header" ->
-                    header = options.take("match") ? Header.MATCH : isOn(options) ? Header.PRESENT : Header.NONE;
+                    header = options.accept("match") ? Header.MATCH : isOn(options) ? Header.PRESENT : Header.NONE;
                 case "freeze" -> {
                     boolean unused = isOn(options); // it only saves PostgreSQL work
                 }
                 case "delimiter", "null", "quote", "escape", "encoding" -> {
-                    options.take("as");
-                    texts.put(option, options.next().text());
+                    options.accept("as");
+                    texts.put(option, options.take().value());
                 }
                 case FORCE_QUOTE, FORCE_NULL, FORCE_NOT_NULL -> forced.put(option, columns(options));
                 default ->
@@ -78,7 +79,7 @@ public record CopyOptions(
                             "COPY does not support " + option,
                             "It has FORMAT text, csv or binary, HEADER, DELIMITER, NULL, QUOTE, ESCAPE, ENCODING,"
                                     + " FORCE_QUOTE, FORCE_NULL and FORCE_NOT_NULL.",
-                            token.offset());
+                            token.start());
             }
         }
         boolean isCsv = format == Format.CSV;
@@ -118,23 +119,23 @@ public record CopyOptions(
     }
 
     private static String lower(Token token) {
-        return token.text().toLowerCase(Locale.ROOT);
+        return token.value().toLowerCase(Locale.ROOT);
     }
 
     private static boolean isOn(Tokens options) {
         boolean hasValue = lower(options.peek()).matches("true|on|1|false|off|0");
-        return !hasValue || TextValues.bool(options.next().text());
+        return !hasValue || TextValues.bool(options.take().value());
     }
 
     private static Set<String> columns(Tokens options) {
-        Tokens list = options.isAtBracket() ? new Tokens(options.inBrackets()) : options;
+        Tokens list = options.is("(") ? new Tokens(options.inBrackets()) : options;
         Set<String> names = new HashSet<>();
-        if (list.take("*")) {
+        if (list.accept("*")) {
             return Set.of("*");
         }
         do {
-            names.add(list.name().toLowerCase(Locale.ROOT));
-        } while (list.take(","));
+            names.add(list.label().toLowerCase(Locale.ROOT));
+        } while (list.accept(","));
         return names;
     }
 

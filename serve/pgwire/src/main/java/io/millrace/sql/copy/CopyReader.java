@@ -1,8 +1,8 @@
 package io.millrace.sql.copy;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BinaryValues;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
@@ -104,7 +104,7 @@ public final class CopyReader {
             if (text.equalsIgnoreCase(column)) {
                 hint = "If the first line names the columns, add the option HEADER.";
             } else if (text.isBlank() || text.matches("(?i)null|n/?a|none|\\\\N")) {
-                hint = "If that means NULL, add the option NULL " + Token.string(text)
+                hint = "If that means NULL, add the option NULL " + Token.literal(text)
                         + ", or FORCE_NULL if it is in quotes.";
             } else {
                 hint = switch (type.base()) {

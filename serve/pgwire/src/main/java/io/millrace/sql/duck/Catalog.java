@@ -3,23 +3,26 @@ package io.millrace.sql.duck;
 import static io.millrace.optimizer.logical.Lists.map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.base.Resources;
 import io.millrace.base.SearchPath;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.plan.postgres.FormatTemplate;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.plan.SystemCatalog;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.ProjectRelations.Kind;
 import io.millrace.sql.table.ProjectRelations.Relation;
 import io.millrace.sql.table.UncommittedTables;
-import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.SqlType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,11 +36,12 @@ import java.util.stream.Stream;
 
 /** Keeps the rows from which {@code catalog.sql} makes PostgreSQL's catalog. */
 final class Catalog {
-    static final String SEARCH_PATH = "SET search_path = 'public,millrace_catalog'";
-    static final String INFORMATION = "millrace_information";
+    static final String SEARCH_PATH = "SET search_path = '" + SystemCatalog.SCHEMA + "'";
 
-    /** Columns that are an {@code int2vector} in PostgreSQL: an array that counts from 0, and is written with spaces. */
-    static final Set<String> VECTORS = Set.of("indkey", "indoption");
+    private static final String SCRIPTS = Stream.of(
+                    "catalog", "plans", "policies", "privileges", "functions", "information", "session")
+            .map(name -> Resources.text(Catalog.class, name + ".sql"))
+            .collect(Collectors.joining());
 
     /** A table takes three object ids: for itself, the index of its key, and the constraint. */
     private static final int IDS_PER_TABLE = 3;
@@ -61,13 +65,14 @@ final class Catalog {
     Catalog(Connection connection) throws SQLException {
         this.connection = connection;
         this.relations = new CatalogRelations(connection);
-        StringBuilder sql = new StringBuilder(Scripts.ALL);
+        StringBuilder sql = new StringBuilder(SCRIPTS);
         sql.append("INSERT INTO reserved_words SELECT unnest(string_split("
-                + Token.string(String.join(" ", FormatTemplate.KEYWORDS)) + ", ' '));");
+                + Token.literal(String.join(" ", FormatTemplate.KEYWORDS)) + ", ' '));");
         insert(
                 sql,
                 "known_relations",
-                CatalogRelations.withIds()
+                SystemCatalog.relations().stream()
+                        .filter(relation -> relation.id() > 0)
                         .map(relation -> row(relation.id(), relation.name(), "pg_catalog"))
                         .toList());
         insert(
@@ -84,9 +89,12 @@ final class Catalog {
         execute(sql.toString());
     }
 
-    /** Creates the relations of PostgreSQL's catalog that a query names. */
-    synchronized void provide(List<Token> query) throws SQLException {
-        relations.provide(query);
+    static boolean hasView(String name) {
+        return SCRIPTS.contains("CREATE VIEW " + name + " ");
+    }
+
+    synchronized void provide(Collection<SystemCatalog.Relation> read) throws SQLException {
+        relations.provide(read);
     }
 
     /** Takes up tables, views and sources that have come, gone or changed. */
@@ -225,7 +233,8 @@ final class Catalog {
                         map(index.terms(), term -> term.descending() ? 3 : 0),
                         map(
                                 index.terms(),
-                                term -> Token.string(term.isExpression() ? term.text() : Clause.quoted(term.text())))));
+                                term -> Token.literal(
+                                        term.isExpression() ? term.text() : Clause.quoted(term.text())))));
     }
 
     private List<String> columnRows(TableDescriptor table) {
@@ -255,7 +264,7 @@ final class Catalog {
 
     private static String row(Object... values) {
         return Stream.of(values)
-                .map(value -> value instanceof String text ? Token.string(text) : value.toString())
+                .map(value -> value instanceof String text ? Token.literal(text) : value.toString())
                 .collect(Collectors.joining(", ", "(", ")"));
     }
 

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Roles and privileges, as {@code privileges.sql} reads them. As in PostgreSQL, every user can see them. Each part is computed only for a query that may read it. */
 final class CatalogPrivileges {
-    private static final Pattern ASKING_FOR_GRANTS = Pattern.compile("(?i)acl|_grants|table_privileges|\\*");
+    private static final Pattern ASKING_FOR_GRANTS = Pattern.compile("acl|_grants|table_privileges");
     private static final Pattern ASKING_FOR_RIGHTS = Pattern.compile("(?i)has_\\w+_privilege");
     private static final List<Privilege> WRITES =
             List.of(Privilege.INSERT, Privilege.UPDATE, Privilege.DELETE, Privilege.TRUNCATE);

@@ -1,15 +1,11 @@
 package io.millrace.sql.duck;
 
-import io.millrace.sql.text.Token;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.util.Locale;
 import org.duckdb.DuckDBConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +15,6 @@ final class DuckConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DuckConnection.class);
 
     private final DuckDBConnection connection;
-    private ZoneId zone = ZoneOffset.UTC;
 
     private boolean hasSnapshot;
 
@@ -53,21 +48,6 @@ final class DuckConnection implements AutoCloseable {
             hasSnapshot = false;
             execute(connection, "ROLLBACK");
         }
-    }
-
-    void setZone(ZoneId wanted) throws SQLException {
-        if (!wanted.normalized().equals(zone.normalized())) {
-            String name = wanted.normalized() instanceof ZoneOffset offset ? nameOf(offset) : wanted.getId();
-            execute(connection, "SET SESSION TimeZone = " + Token.string(name));
-            zone = wanted;
-        }
-    }
-
-    private static String nameOf(ZoneOffset offset) {
-        int seconds = offset.getTotalSeconds();
-        return seconds % 3_600 == 0
-                ? String.format(Locale.ROOT, "Etc/GMT%+d", -seconds / 3_600)
-                : "GMT" + offset.getId();
     }
 
     /**

@@ -2,22 +2,23 @@ package io.millrace.sql.duck;
 
 import io.millrace.base.Threads;
 import io.millrace.base.WorkFolder;
-import io.millrace.optimizer.logical.Lists;
 import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.sql.exec.Explain;
 import io.millrace.sql.exec.PlanCache;
 import io.millrace.sql.exec.ReadEnvironment;
 import io.millrace.sql.exec.ReadPlan;
 import io.millrace.sql.exec.StatementStatistics;
 import io.millrace.sql.plan.DuckDbLibrary;
+import io.millrace.sql.plan.KernelCalls;
 import io.millrace.sql.plan.PrintedQuery;
+import io.millrace.sql.plan.SystemCatalog;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
+import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
-import io.millrace.sql.type.SqlType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -29,21 +30,23 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.duckdb.DuckDBDriver;
 import org.jspecify.annotations.Nullable;
 
 /** The DuckDB that all sessions share. It holds no rows, and is loaded when the first query needs it. */
 public final class DuckDatabase implements AutoCloseable {
-    public static final List<ResultColumn> PLAN = DuckQuery.PLAN;
+    public static final List<ResultColumn> PLAN = List.of(new ResultColumn("QUERY PLAN", BaseType.TEXT.single()));
 
     private static final int MAX_IDLE_CONNECTIONS = 8;
     private static final long WATCH_MILLIS = 20;
+    /** A single value that is generated or returned may take this part of the memory. */
+    private static final int VALUES_PER_MEMORY = 16;
+
     private static final String LOCK = """
             SET GLOBAL integer_division = true; SET GLOBAL default_null_order = 'postgres'; SET GLOBAL TimeZone = 'UTC';
             SET GLOBAL ieee_floating_point_ops = false;
             SET GLOBAL errors_as_json = true; SET GLOBAL disabled_filesystems = 'LocalFileSystem';
-            SET allowed_configs = ['TimeZone', 'search_path', 'jdbc_stream_results', 'max_streaming_buffer_size'];
+            SET allowed_configs = ['search_path', 'jdbc_stream_results', 'max_streaming_buffer_size'];
             SET lock_configuration = true
             """;
 
@@ -81,95 +84,29 @@ public final class DuckDatabase implements AutoCloseable {
         return statistics;
     }
 
-    /**
-     * Whether a query reads PostgreSQL's catalog, which only DuckDB has: one of its relations, or a function or type over them.
-     *
-     * @throws SqlFailure if it also reads anything else
-     */
-    public boolean readsCatalog(List<Token> query, Supplier<QueryContext> context) {
-        if (!QueryGuard.mayReadCatalog(query)) {
-            return false;
-        }
-        try (DuckQuery parsed = query(query, PlannedRun.OF_CATALOG, context.get())) {
-            return parsed.readsCatalog();
-        }
-    }
-
-    /** Runs such a query without parameters, or its {@code EXPLAIN}. */
-    public Rows runOfCatalog(List<Token> query, QueryContext context) {
-        DuckQuery running = query(query, PlannedRun.OF_CATALOG, context);
-        running.start();
-        return running;
-    }
-
     /** It does not load DuckDB. */
     public PrintedQuery print(ReadPlan plan) {
-        return plan.print(ScanSql::call, ValueSizes.maxValueBytes(memoryBytes));
+        return plan.print(ScanSql::call, memoryBytes / VALUES_PER_MEMORY);
     }
 
-    /** @param explain the words before the query, if it is explained */
     public Rows run(
-            List<Token> explain,
             ReadPlan plan,
+            Explain explain,
             ReadEnvironment environment,
             List<ResultColumn> columns,
             QueryContext context) {
-        PrintedQuery printed = print(plan);
-        DuckQuery running = query(
-                Lists.append(explain, new Token(Token.Kind.SQL, printed.sql(), -1)),
-                new PlannedRun(
-                        printed,
-                        plan.computed()
-                                .or(() -> plan.given()
-                                        .map(table -> new ProjectRelations.Computed(
-                                                table,
-                                                reader -> environment.given().scannable(table)))),
-                        plan.selections(environment),
-                        environment.session()),
-                context);
-        running.start(columns);
-        return running;
-    }
-
-    /** The columns of a query of the catalog, without running it. */
-    public List<ResultColumn> describe(List<Token> query, QueryContext context) {
-        try (DuckQuery described = query(query, context)) {
-            return described.describe();
-        }
-    }
-
-    /** @param declared null for each parameter whose type is to be found */
-    public List<SqlType> parameterTypes(List<Token> query, List<@Nullable SqlType> declared, QueryContext context) {
-        ParameterTypes types = new ParameterTypes(query, declared);
-        List<SqlType> found = ask(types, context);
-        List<Token> casts = types.castsOfUnknown();
-        // One parameter that DuckDB cannot place keeps it from looking at later ones, even if they are cast.
-        return casts.isEmpty()
-                ? found
-                : ask(new ParameterTypes(query, types.declaredWith(describe(casts, context))), context);
-    }
-
-    private List<SqlType> ask(ParameterTypes types, QueryContext context) {
-        try (DuckQuery described = query(types.question(), context)) {
-            return described.prepare(statement -> types.from(statement.getParameterMetaData()));
-        }
-    }
-
-    private DuckQuery query(List<Token> query, QueryContext context) {
-        return query(query, PlannedRun.OF_CATALOG, context);
-    }
-
-    private DuckQuery query(List<Token> query, PlannedRun planned, QueryContext context) {
         if (!DuckDbLibrary.IS_INSTALLED) {
             throw new SqlFailure(
                     SqlState.SQL_UNAVAILABLE,
                     "this query needs DuckDB, which is not installed",
                     "Run 'millrace install sql' on the server, then start Millrace again.");
         }
-        return new DuckQuery(this, query, planned, context);
+        DuckQuery running = new DuckQuery(this, plan, explain, environment, context);
+        running.start(columns);
+        return running;
     }
 
-    synchronized DuckConnection borrow(List<Token> query) {
+    synchronized DuckConnection borrow(List<SystemCatalog.Relation> read) {
         if (watcher.isShutdown()) {
             throw stopping();
         }
@@ -178,7 +115,7 @@ public final class DuckDatabase implements AutoCloseable {
                 opened = open();
             }
 
-            opened.catalog().provide(query);
+            opened.catalog().provide(read);
             return idle.isEmpty() ? new DuckConnection(opened.database()) : idle.pop();
         } catch (SQLException e) {
             throw new IllegalStateException("DuckDB cannot be prepared for a query: " + e.getMessage(), e);
@@ -228,9 +165,9 @@ public final class DuckDatabase implements AutoCloseable {
         Connection database = new DuckDBDriver().connect("jdbc:duckdb:", settings);
         WorkFolder.trackUnpackedLibraries();
         try {
-            SessionCalls.register(database);
+
             TableScan.register(database);
-            JavaFunctions.register(database);
+            KernelCalls.register(database);
             Catalog catalog = new Catalog(database);
             DuckConnection.execute(database, LOCK);
             return new Opened(database, catalog);

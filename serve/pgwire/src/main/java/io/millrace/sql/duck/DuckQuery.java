@@ -1,66 +1,57 @@
 package io.millrace.sql.duck;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.CpuShares;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.exec.Explain;
+import io.millrace.sql.exec.ReadEnvironment;
+import io.millrace.sql.exec.ReadPlan;
+import io.millrace.sql.exec.ScanSelections;
 import io.millrace.sql.plan.PrintedQuery;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.table.TableAccess;
 import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
-import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.duckdb.DuckDBPreparedStatement;
 import org.jspecify.annotations.Nullable;
 
-/** One query in DuckDB, from its text to its last row. Rows are computed as they are asked for. */
+/** One query in DuckDB, from its plan to its last row. Rows are computed as they are asked for. */
 final class DuckQuery implements Rows {
-    static final List<ResultColumn> PLAN = List.of(new ResultColumn("QUERY PLAN", BaseType.TEXT.single()));
-
     private final DuckDatabase database;
     private final QueryContext context;
-    private final PlannedRun planned;
+    private final ReadPlan plan;
+    private final ReadEnvironment environment;
+    private final PrintedQuery printed;
+    private final ScanSelections selections;
+    private final Explain explain;
     private final CpuShares.Turn turn = CpuShares.ofProcess().scan();
     private final List<TableAccess> accesses = new ArrayList<>();
-    private final boolean analyzes;
-    private final boolean isExplained;
     private final DuckConnection connection;
     private final NativeMemory memory;
     private final UnservedRelations unserved;
     private final Future<?> watch;
 
-    /** Null for a query of the catalog. */
-    private final @Nullable PrintedQuery printed;
-
-    private final DuckText query;
-    private DuckText text;
     private TableScan.@Nullable Reading scans;
     private @Nullable PreparedStatement statement;
     private @Nullable ResultSet result;
     private List<ResultColumn> columns = List.of();
-    private boolean collects;
-
     private boolean isClosed;
-
     /** Why DuckDB was interrupted. It may notice only at the next fetch, when the session's timeout has started again. */
     private volatile @Nullable SqlFailure interruption;
-
     /** A cursor that waits for its client is not what a cancel or a timeout is meant for. */
     private volatile boolean isWorking;
 
@@ -69,26 +60,28 @@ final class DuckQuery implements Rows {
         T of(PreparedStatement statement) throws SQLException;
     }
 
-    DuckQuery(DuckDatabase database, List<Token> statement, PlannedRun planned, QueryContext context) {
-        this.planned = planned;
-        this.printed = planned.printed();
-        Tokens tokens = new Tokens(statement);
-        this.isExplained = tokens.take("explain");
-        this.analyzes = tokens.take("analyze") || tokens.take("(", "analyze", ")");
-        String explain = analyzes ? "EXPLAIN ANALYZE" : "EXPLAIN";
-        if (tokens.isAtEnd()) {
-            throw tokens.unexpected();
-        }
+    DuckQuery(
+            DuckDatabase database, ReadPlan plan, Explain explain, ReadEnvironment environment, QueryContext context) {
         this.database = database;
+        this.plan = plan;
+        this.explain = explain;
+        this.environment = environment;
         this.context = context;
-
+        this.printed = database.print(plan);
+        this.selections = plan.selections(environment);
         this.unserved = new UnservedRelations(database, context);
-        this.query = printed != null ? new DuckText(tokens.rest()) : Dialect.translate(tokens.rest(), context);
-
-        this.text = isExplained ? query.between(explain, "") : query;
         this.memory = new NativeMemory(database.memoryBytes());
-        this.connection = database.borrow(statement);
+        this.connection = database.borrow(printed.systemRelations());
         this.watch = database.watch(this::interruptIfDue);
+    }
+
+    private String sql() {
+        return switch (explain) {
+                    case NO -> "";
+                    case PLAN -> "EXPLAIN ";
+                    case ANALYZE -> "EXPLAIN ANALYZE ";
+                }
+                + printed.sql();
     }
 
     private synchronized void interruptIfDue() {
@@ -108,7 +101,7 @@ final class DuckQuery implements Rows {
         if (database.isClosed()) {
             return DuckDatabase.stopping();
         } else if (memory.hasGrownTooMuch()) {
-            return ValueSizes.tooLarge("the process grew far beyond the limit of queries while it ran");
+            return DuckErrors.tooLarge("the process grew far beyond the limit of queries while it ran");
         }
         return context.cancellation().failure();
     }
@@ -121,28 +114,17 @@ final class DuckQuery implements Rows {
         context.cancellation().check();
     }
 
-    /** See {@link DuckDatabase#readsCatalog}. */
-    boolean readsCatalog() {
-        try {
-            return new QueryGuard(query, unserved::unknown, connection.jdbc()).readsCatalog();
-        } catch (SQLException e) {
-            throw failed(e);
-        }
-    }
-
     /** Closes the query if it fails. */
     <T> T prepare(Use<T> use) {
         isWorking = true;
         TableScan.Reading reading = new TableScan.Reading(this::scan, this::betweenChunks);
         scans = reading;
         try (reading) {
-            if (printed != null) {
-                printed.kernels().open(this::checkInterrupted, planned.session());
-            } else {
+            printed.kernels().open(this::checkInterrupted, environment.session());
+            if (plan.readsCatalog()) {
                 provideCatalog();
             }
-            connection.setZone(context.zone());
-            statement = connection.jdbc().prepareStatement(text.sql());
+            statement = connection.jdbc().prepareStatement(sql());
             return use.of(statement);
         } catch (SQLException e) {
             throw failed(e);
@@ -155,17 +137,12 @@ final class DuckQuery implements Rows {
     }
 
     private void provideCatalog() throws SQLException {
-        JsonNode tree = new QueryGuard(query, unserved::unknown, connection.jdbc()).check();
-        unserved.provide(tree, connection);
-        Scripts.requireSmallExpansion(tree);
-        collects = new ValueSizes(tree, database.memoryBytes()).collects();
-        if (SessionValues.needsVariable(text.sql())) {
-            DuckConnection.execute(
-                    connection.jdbc(),
-                    "SET VARIABLE session = "
-                            + Token.string(SessionValues.variable(
-                                    context, context.relations(), database.policies(), text.sql())));
-        }
+        unserved.provide(printed, connection);
+        DuckConnection.execute(
+                connection.jdbc(),
+                "SET VARIABLE session = "
+                        + Token.literal(SessionValues.variable(
+                                context, database.policies(), plan.text(), printed, environment.session())));
     }
 
     private void betweenChunks() {
@@ -174,13 +151,13 @@ final class DuckQuery implements Rows {
     }
 
     private Scannable scan(String signature, int number) {
-        if (printed == null) {
-            throw new IllegalStateException("A query of the catalog scans " + signature);
-        }
-        return planned.computed()
+        return plan.computed()
+                .or(() -> plan.given()
+                        .map(table -> new ProjectRelations.Computed(
+                                table, reader -> environment.given().scannable(table))))
                 .filter(result -> ScanSql.signature(result.descriptor()).equals(signature))
                 .map(result -> result.rows().apply(unserved.reader()))
-                .orElseGet(() -> table(signature, planned.selections().ofScan(printed.scan(number))));
+                .orElseGet(() -> table(signature, selections.ofScan(printed.scan(number))));
     }
 
     private Scannable table(String signature, Selection selection) {
@@ -201,41 +178,9 @@ final class DuckQuery implements Rows {
         }
     }
 
-    List<ResultColumn> describe() {
-        return prepare(prepared -> isExplained ? PLAN : DuckValues.columns(prepared.getMetaData()));
-    }
-
-    /** Starts a text. */
-    void start() {
-        columns = prepare(prepared -> {
-            List<ResultColumn> found = isExplained ? PLAN : DuckValues.columns(prepared.getMetaData());
-            String select = DuckValues.intact(found);
-            String filter = collects && !isExplained ? sizeFilter(found) : "";
-            if (select != null || !filter.isEmpty()) {
-                prepared.close();
-                text = query.between(Objects.requireNonNullElse(select, "SELECT *") + " FROM (", ")" + filter);
-                statement = connection.jdbc().prepareStatement(text.sql());
-            }
-            result = execute(statement);
-            return found;
-        });
-    }
-
-    /** Starts a printed query. */
     void start(List<ResultColumn> known) {
         columns = known;
         result = prepare(this::execute);
-    }
-
-    /** Fails the query at a value that DuckDB has room for, but that would fill Java's heap. */
-    private String sizeFilter(List<ResultColumn> result) {
-        StringJoiner checks = new StringJoiner(" AND ", " WHERE ", "").setEmptyValue("");
-        for (int i = 0; i < result.size(); i++) {
-            if (result.get(i).type().bytes() < 0) {
-                checks.add("fits_result(#" + (i + 1) + ", " + ValueSizes.maxValueBytes(database.memoryBytes()) + ")");
-            }
-        }
-        return checks.toString();
     }
 
     private ResultSet execute(PreparedStatement prepared) throws SQLException {
@@ -247,7 +192,7 @@ final class DuckQuery implements Rows {
                     && !context.cancellation().isDue()) {
                 // The driver loses the reason when a streamed query fails before its first rows. Its other interface
                 // tells it.
-                try (PreparedStatement again = connection.jdbc().prepareStatement(text.sql())) {
+                try (PreparedStatement again = connection.jdbc().prepareStatement(sql())) {
                     ((DuckDBPreparedStatement) again).query().close();
                 }
             }
@@ -270,9 +215,7 @@ final class DuckQuery implements Rows {
             boolean hasRow = result.next();
             checkInterrupted();
             if (hasRow) {
-                return isExplained
-                        ? new Object[] {result.getString(2) + paths()}
-                        : printed != null ? printed.row(result) : DuckValues.row(result, columns);
+                return explain == Explain.NO ? printed.row(result) : new Object[] {result.getString(2) + paths()};
             }
             close();
             return null;
@@ -286,6 +229,7 @@ final class DuckQuery implements Rows {
     /** The lines that {@code EXPLAIN} adds to DuckDB's plan. */
     private String paths() {
         Objects.requireNonNull(scans).endScans();
+        boolean analyzes = explain == Explain.ANALYZE;
         return accesses.stream()
                 .filter(access -> !analyzes || !access.isFirstLoop())
                 .map(access -> "\n" + access.describe(analyzes))
@@ -301,19 +245,12 @@ final class DuckQuery implements Rows {
     private SqlFailure failed(SQLException cause) {
         close();
         checkInterrupted();
-        SqlFailure ofKernel = printed == null ? null : printed.kernels().failure();
+        SqlFailure ofKernel = printed.kernels().failure();
         if (ofKernel != null) {
             return ofKernel;
         }
-        String message = String.valueOf(cause.getMessage());
-        if (message.contains("millrace: result too large")) {
-            return ValueSizes.tooLarge(String.format(
-                    Locale.ROOT,
-                    "a value of the result may have %,d bytes",
-                    ValueSizes.maxValueBytes(database.memoryBytes())));
-        }
         SqlFailure ofScan = scans == null ? null : scans.failure();
-        return ofScan != null ? ofScan : text.failure(cause, unserved::unknown);
+        return ofScan != null ? ofScan : DuckErrors.of(cause);
     }
 
     @Override
@@ -337,9 +274,7 @@ final class DuckQuery implements Rows {
             if (scans != null) {
                 scans.endScans();
             }
-            if (printed != null) {
-                printed.kernels().close();
-            }
+            printed.kernels().close();
         }
     }
 }

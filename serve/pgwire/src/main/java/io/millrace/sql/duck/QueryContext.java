@@ -14,7 +14,6 @@ import io.millrace.sql.table.TableAccess;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -73,7 +72,7 @@ public record QueryContext(
      * @param named names the tables that it reads
      */
     public ReadEnvironment environment(
-            List<@Nullable Object> parameters, List<Token> named, SessionCaller session, GivenRows given) {
+            List<@Nullable Object> parameters, List<String> named, SessionCaller session, GivenRows given) {
         return new ReadEnvironment(
                 parameters,
                 (function, arguments) -> SessionValues.isKnown(function)

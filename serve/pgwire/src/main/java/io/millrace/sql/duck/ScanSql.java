@@ -1,8 +1,8 @@
 package io.millrace.sql.duck;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.GeneratedKey;
-import io.millrace.sql.text.Token;
 
 /** The SQL that calls {@link TableScan}. It uses no class of DuckDB, because queries are also planned where that is not installed. */
 final class ScanSql {
@@ -17,6 +17,6 @@ final class ScanSql {
 
     /** The FROM item, whose columns are {@code c0}, {@code c1}, … The number is that of a scan in a printed query. */
     static String call(TableDescriptor table, int number) {
-        return FUNCTION + "(" + Token.string(signature(table)) + ", " + number + ")";
+        return FUNCTION + "(" + Token.literal(signature(table)) + ", " + number + ")";
     }
 }

@@ -1,19 +1,16 @@
 package io.millrace.sql.duck;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.plan.PrintedQuery;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.ProjectRelations.Relation;
 import io.millrace.sql.table.Scannable;
-import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The views and sources that one query reads. Their columns are known only once they are planned, which the first query to ask does. */
@@ -35,12 +32,10 @@ final class UnservedRelations {
         return project.list().stream().filter(each -> !each.kind().isServed()).toList();
     }
 
-    /** Has DuckDB see the catalog of the statement, with the columns of all relations if a parse tree reads columns. */
-    void provide(JsonNode tree, DuckConnection connection) throws SQLException {
-
-        Set<String> named = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        addTables(tree, named);
-        boolean listsColumns = LISTS_OF_COLUMNS.stream().anyMatch(named::contains);
+    /** Has DuckDB see the catalog of the statement, with the columns of all relations if the query reads columns. */
+    void provide(PrintedQuery query, DuckConnection connection) throws SQLException {
+        boolean listsColumns =
+                query.systemRelations().stream().anyMatch(each -> LISTS_OF_COLUMNS.contains(each.name()));
         for (Relation relation : listsColumns ? all() : List.<Relation>of()) {
             context.cancellation().check();
             try {
@@ -51,35 +46,26 @@ final class UnservedRelations {
         }
         Set<String> described = database.pinCatalog(project, connection);
         if (listsColumns) {
-            reportUndescribed(described, tree);
+            reportUndescribed(described, query.sql());
         }
     }
 
     /** Clients take a relation without columns at its word. One that a query does not ask for must not keep it from listing the others. */
-    private void reportUndescribed(Set<String> described, JsonNode tree) {
-        Set<String> constants = tree.findValues("literal").stream()
-                .map(constant -> constant.path("text").asText())
-                .collect(Collectors.toSet());
+    private void reportUndescribed(Set<String> described, String sql) {
         for (Relation relation : project.list()) {
             String name = relation.name();
             if (described.contains(name)) {
                 continue;
             }
             String problem = "the columns of \"" + name + "\" are not known, because it is starting or has an error";
-            if (constants.contains(name) || constants.contains(name.substring(name.indexOf('.') + 1))) {
+            if (sql.contains(Token.literal(name))
+                    || sql.contains(Token.literal(name.substring(name.indexOf('.') + 1)))) {
                 throw new SqlFailure(
                         SqlState.SQL_UNAVAILABLE, problem, "Select from it to see why, or run 'millrace check'.");
             } else if (!relation.kind().isServed()) {
                 context.warn().accept(problem);
             }
         }
-    }
-
-    private static void addTables(JsonNode node, Set<String> names) {
-        if (node.path("type").asText().equals("BASE_TABLE")) {
-            names.add(node.path("table_name").asText());
-        }
-        node.forEach(child -> addTables(child, names));
     }
 
     /** Null if none has this {@linkplain ScanSql#signature signature}. */
@@ -99,18 +85,5 @@ final class UnservedRelations {
     ProjectRelations.Reader reader() {
         return new ProjectRelations.Reader(
                 context.rights().now(), context.cancellation(), context.warn(), context.transactionRows());
-    }
-
-    /** Why a query of the catalog cannot read a table. */
-    SqlFailure unknown(String name, int offset) {
-        List<String> names = new ArrayList<>(context.tables().keySet());
-        all().forEach(relation -> names.add(relation.name()));
-        return names.stream().noneMatch(name::equalsIgnoreCase)
-                ? SqlTables.unknown(name, names, offset)
-                : new SqlFailure(
-                        SqlState.NOT_SUPPORTED,
-                        "a query of the catalog cannot also read \"" + name + "\"",
-                        "Ask the catalog in a query of its own, and pass its results as parameters.",
-                        offset);
     }
 }

@@ -7,19 +7,18 @@ import static io.millrace.optimizer.logical.Lists.range;
 import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.WriteQuery;
 import io.millrace.planner.postgres.lexer.Span;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.syntax.Write;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
-import io.millrace.sql.duck.Arguments;
 import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.table.GeneratedKey;
 import io.millrace.sql.table.GivenRows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextValues;
@@ -133,7 +132,7 @@ public final class WritePlan {
         return Optional.of(query(
                 new WriteQuery.Queried(select, false),
                 List.of(),
-                "SELECT " + syntax.text(at) + " FROM " + Token.name(alias),
+                "SELECT " + syntax.text(at) + " FROM " + Token.identifier(alias),
                 GivenRows.descriptor(table.columns())));
     }
 
@@ -240,7 +239,7 @@ public final class WritePlan {
             cells.set(
                     columns.get(i), selection.value(change.assignments().get(i).value(), columns.get(i), false));
         }
-        // The schema keeps a common table from hiding it.
+        // The schema keeps a common table or the search path from hiding it.
         String relation = GeneratedKey.relation(table);
         String others = syntax.text(change.from().at());
         return new Values(
@@ -250,8 +249,8 @@ public final class WritePlan {
                                 concat(
                                         List.of(source(List.of("public", relation))),
                                         change.from().value()),
-                                " FROM " + (write.with().value().tables().isEmpty() ? "" : "public.")
-                                        + Token.name(relation) + " AS " + Token.name(alias)
+                                " FROM public."
+                                        + Token.identifier(relation) + " AS " + Token.identifier(alias)
                                         + (others.isEmpty() ? "" : ", " + others),
                                 change.where()),
                 List.of(write.verb() == Write.Verb.DELETE ? key : concat(key, cells)));
@@ -277,7 +276,7 @@ public final class WritePlan {
                 String name = table.storedColumns().get(column).name();
                 return computed(
                         new Expr.Name(write.table().at(), List.of(alias, name)),
-                        Token.name(alias) + "." + Token.name(name),
+                        Token.identifier(alias) + "." + Token.identifier(name),
                         column);
             });
         }
@@ -324,7 +323,7 @@ public final class WritePlan {
                     new WriteQuery.OfGiven(
                             values, names, map(columns, TableColumn::name), where == null ? null : where.value()),
                     targets,
-                    text(" FROM " + Token.name(alias), where),
+                    text(" FROM " + Token.identifier(alias), where),
                     GivenRows.descriptor(all));
         }
 
@@ -372,7 +371,7 @@ public final class WritePlan {
                 ? null
                 : (computed, arguments) -> {
                     Object value = arguments.get(position);
-                    return value == null ? null : TextValues.read(Arguments.text(value, given), stored, zone);
+                    return value == null ? null : TextValues.read(TextValues.ofParameter(value, given), stored, zone);
                 };
     }
 
@@ -415,8 +414,8 @@ public final class WritePlan {
         List<Expr.Name> parsed = new ArrayList<>();
         int start = 0;
         for (Token name : names) {
-            parsed.add(new Expr.Name(new Span(start, start), List.of(name.text())));
-            start += name.sql().length() + 1;
+            parsed.add(new Expr.Name(new Span(start, start), List.of(name.value())));
+            start += name.text().length() + 1;
         }
         return positions(parsed, table, new QuerySyntax(names));
     }

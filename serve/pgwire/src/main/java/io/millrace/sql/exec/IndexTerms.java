@@ -4,6 +4,7 @@ import io.millrace.base.SearchPath;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.planner.ReadDefinitions;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.serve.store.Attribute;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
@@ -13,7 +14,6 @@ import io.millrace.sql.plan.ReadCatalog;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -68,8 +68,8 @@ public record IndexTerms(Supplier<ReadDefinitions> definitions) implements Table
     }
 
     private ReadPlan plan(TableDescriptor table, ServedIndex.Term term, boolean isSorted) {
-        String query = "SELECT (" + (term.isExpression() ? term.text() : Token.name(term.text())) + ") FROM "
-                + Token.name(table.name()) + (isSorted ? " ORDER BY 1" : "");
+        String query = "SELECT (" + (term.isExpression() ? term.text() : Token.identifier(term.text())) + ") FROM "
+                + Token.identifier(table.name()) + (isSorted ? " ORDER BY 1" : "");
         ReadCatalog catalog = new ReadCatalog(
                 definitions.get(),
                 name -> Optional.of(table).filter(own -> own.name().equals(name)),

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A query that the views' binder has accepted, optimized. It knows no session and keeps no rows, so all sessions can share it. */
 public final class ReadPlan {
+    private final String text;
     private final BoundRead bound;
     private final List<BoundRead.Argument> arguments;
     private final LogicalNode rows;
@@ -47,6 +48,7 @@ public final class ReadPlan {
     private final ViewReads views;
     private final Optional<ProjectRelations.Computed> computed;
     private final boolean isReusable;
+    private final boolean readsCatalog;
     private final @Nullable DirectPlan direct;
     private final List<ResultColumn> columns;
 
@@ -66,7 +68,8 @@ public final class ReadPlan {
             this.rows = Optimizer.forRead(bound.rows(), catalog.context());
             this.read = catalog.read();
             this.served = ReadTables.of(read, tables);
-            this.direct = DirectPlan.of(bound, rows, served);
+            this.readsCatalog = PrintedQuery.readsCatalog(rows);
+            this.direct = readsCatalog ? null : DirectPlan.of(bound, rows, served);
         } catch (Refusal e) {
             throw syntax.failure(e);
         } catch (PlanningException e) {
@@ -75,6 +78,7 @@ public final class ReadPlan {
             throw tooDeep();
         }
         this.arguments = arguments;
+        this.text = syntax.text();
         this.columns = zip(bound.names(), bound.types(), (name, type) -> new ResultColumn(name, SqlType.of(type)));
         this.computed = catalog.computed();
         this.views = catalog.views();
@@ -83,6 +87,10 @@ public final class ReadPlan {
 
     private static SqlFailure tooDeep() {
         return new SqlFailure(SqlState.LIMIT_EXCEEDED, "the query is nested too deeply");
+    }
+
+    public String text() {
+        return text;
     }
 
     public BoundRead bound() {
@@ -119,6 +127,11 @@ public final class ReadPlan {
 
     public boolean readsOnlyServed() {
         return served.byName().size() + (read.containsKey(WriteQuery.GIVEN) ? 1 : 0) == read.size();
+    }
+
+    /** See {@link PrintedQuery#readsCatalog}. */
+    public boolean readsCatalog() {
+        return readsCatalog;
     }
 
     /** Whether it holds for as long as the catalog does not change. */

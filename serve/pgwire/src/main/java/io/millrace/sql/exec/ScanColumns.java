@@ -15,6 +15,7 @@ import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.InputReference;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.serve.store.Attribute;
 import io.millrace.serve.store.Index;
 import io.millrace.serve.store.Row;
@@ -24,7 +25,6 @@ import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.Token;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.time.DateTimeException;
@@ -196,7 +196,7 @@ final class ScanColumns {
                 ? call.function().displayName()
                 : given instanceof FieldAccess field
                         ? "." + field.name()
-                        : TermCompiler.constant(given) == null ? "NULL" : Token.string(given.toString());
+                        : TermCompiler.constant(given) == null ? "NULL" : Token.literal(given.toString());
         return name
                 + map(children(given), this::identity)
                 + given.type().copy(true).asSummaryString();

@@ -1,7 +1,8 @@
 package io.millrace.sql.exec;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.sql.table.Rows;
-import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.type.ResultColumn;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -26,19 +27,16 @@ public final class StatementStatistics {
     public record Shape(long id, String text) {
         public static Shape of(List<Token> statement) {
             int parameters = statement.stream()
-                    .filter(token -> token.kind() == Token.Kind.PARAMETER)
-                    .mapToInt(token -> token.parameter() + 1)
+                    .filter(Statements::isParameter)
+                    .mapToInt(token -> Statements.position(token) + 1)
                     .max()
                     .orElse(0);
             StringBuilder text = new StringBuilder();
             boolean isAttached = true;
             for (Token token : statement) {
-                text.append(isAttached || token.isOneOf(NO_SPACE_BEFORE) ? "" : " ")
-                        .append(
-                                token.kind() == Token.Kind.STRING || token.kind() == Token.Kind.NUMBER
-                                        ? "$" + ++parameters
-                                        : token.sql());
-                isAttached = token.isOneOf(NO_SPACE_AFTER);
+                text.append(isAttached || NO_SPACE_BEFORE.contains(token.text()) ? "" : " ")
+                        .append(token.isString() || token.isNumber() ? "$" + ++parameters : token.text());
+                isAttached = NO_SPACE_AFTER.contains(token.text());
             }
             return new Shape(
                     text.chars().asLongStream().reduce(0, (hash, next) -> (hash ^ next) * 0x100000001B3L),

@@ -8,7 +8,7 @@ import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.DateKernels;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.postgres.KernelValues;
-import io.millrace.sql.text.Token;
+import io.millrace.planner.postgres.lexer.Token;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Objects;
@@ -98,7 +98,7 @@ final class NativeKernels {
     }
 
     private static String error(String message) {
-        return "error(" + Token.string(message) + ")";
+        return "error(" + Token.literal(message) + ")";
     }
 
     private String sql(int position) {

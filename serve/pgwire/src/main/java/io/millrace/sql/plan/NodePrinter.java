@@ -33,7 +33,7 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.spec.JoinType;
-import io.millrace.sql.text.Token;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -230,8 +230,8 @@ final class NodePrinter {
                 element instanceof RowType row
                         ? map(
                                 row.getFields(),
-                                field ->
-                                        ScalarPrinter.member("element", Token.string(field.getName()), field.getType()))
+                                field -> ScalarPrinter.member(
+                                        "element", Token.literal(field.getName()), field.getType()))
                         : List.of(Representation.cast("element", element)));
         results.add("place::INTEGER");
         List<String> kept = map(call.input().columns(), NodePrinter::name);

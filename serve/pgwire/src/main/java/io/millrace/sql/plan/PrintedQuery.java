@@ -6,10 +6,15 @@ import io.millrace.optimizer.logical.RecursionNode;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.SharedNode;
+import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.type.NamedType;
 import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.BoundRead;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.value.CatalogValues;
 import io.millrace.sql.type.SqlType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,6 +23,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.VarCharType;
@@ -25,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A bound query as DuckDB runs it. */
 public final class PrintedQuery {
+    private static final int LONG_TEXT_BYTES = 4_096;
+
     private final KernelCalls kernels;
     private final List<ScanNode> scanned = new ArrayList<>();
     private final String sql;
@@ -38,7 +48,7 @@ public final class PrintedQuery {
     public PrintedQuery(
             BoundRead query, LogicalNode rows, BiFunction<String, Integer, String> scans, long maxValueBytes) {
 
-        this.kernels = new KernelCalls(maxValueBytes, buildsLargeTexts(rows, new HashSet<>()));
+        this.kernels = new KernelCalls(maxValueBytes, anyNode(rows, PrintedQuery::buildsLargeTexts, new HashSet<>()));
         List<String> items = new ArrayList<>();
         for (Column column : query.columns()) {
             LogicalType type = NamedType.erased(column.type());
@@ -53,25 +63,71 @@ public final class PrintedQuery {
         }
         this.sql = new NodePrinter(kernels, scan -> {
                     scanned.add(scan);
-                    return scans.apply(ReadCatalog.nameOf(scan), scanned.size() - 1);
+                    return ReadCatalog.systemRelationOf(scan)
+                            .map(relation -> systemRows(relation, scan))
+                            .orElseGet(() -> scans.apply(ReadCatalog.nameOf(scan), scanned.size() - 1));
                 })
                 .query(items, rows, query.order());
     }
 
+    private static String systemRows(SystemCatalog.Relation relation, ScanNode scan) {
+        List<String> names = scan.source().rowType().getFieldNames();
+        return scan.positions().stream()
+                .map(position -> ", " + Token.identifier(names.get(position)) + " AS c" + position)
+                .collect(Collectors.joining(
+                        "",
+                        "(SELECT 1",
+                        " FROM " + SystemCatalog.SCHEMA + "." + Token.identifier(relation.name()) + ")"));
+    }
+
+    /** Whether a plan reads a relation of the {@link SystemCatalog}, or calls a function over them. */
+    public static boolean readsCatalog(LogicalNode rows) {
+        return anyNode(
+                rows,
+                node -> (node instanceof ScanNode scan
+                                && ReadCatalog.systemRelationOf(scan).isPresent())
+                        || hasCall(node, call -> call.calls(CatalogValues.CALL)),
+                new HashSet<>());
+    }
+
     /** Whether a text can be far larger than the stored ones. */
-    private static boolean buildsLargeTexts(LogicalNode node, Set<SharedNode.Definition> seen) {
+    private static boolean buildsLargeTexts(LogicalNode node) {
         return node instanceof RecursionNode
-                || node.expressions().stream()
-                        .anyMatch(value -> Scalars.hasCall(
-                                value,
-                                call -> Kernel.of(call.function())
+                || hasCall(
+                        node,
+                        call -> Kernel.of(call.function())
                                         .filter(kernel ->
                                                 kernel.method().getName().equals("repeat"))
-                                        .isPresent()))
+                                        .isPresent()
+                                || (call.calls("||")
+                                        && (call.operands()
+                                                        .get(0)
+                                                        .equals(call.operands().get(1))
+                                                || call.operands().stream().anyMatch(PrintedQuery::isLong))));
+    }
+
+    private static boolean isLong(Expression value) {
+        return value instanceof Literal literal
+                && literal.value() instanceof StringData text
+                && text.toBytes().length > LONG_TEXT_BYTES;
+    }
+
+    private static boolean hasCall(LogicalNode node, Predicate<Call> test) {
+        return node.expressions().stream().anyMatch(value -> Scalars.hasCall(value, test));
+    }
+
+    private static boolean anyNode(LogicalNode node, Predicate<LogicalNode> test, Set<SharedNode.Definition> seen) {
+        return test.test(node)
                 || (node instanceof SharedNode reader
                         && seen.add(reader.definition())
-                        && buildsLargeTexts(reader.definition().root(), seen))
-                || node.inputs().stream().anyMatch(input -> buildsLargeTexts(input, seen));
+                        && anyNode(reader.definition().root(), test, seen))
+                || node.inputs().stream().anyMatch(input -> anyNode(input, test, seen));
+    }
+
+    public List<SystemCatalog.Relation> systemRelations() {
+        return scanned.stream()
+                .flatMap(scan -> ReadCatalog.systemRelationOf(scan).stream())
+                .toList();
     }
 
     public String sql() {

@@ -2,9 +2,9 @@ package io.millrace.sql.plan;
 
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.WriteQuery;
-import io.millrace.planner.postgres.lexer.Lexer;
 import io.millrace.planner.postgres.lexer.Refusal;
 import io.millrace.planner.postgres.lexer.Span;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Write;
@@ -12,7 +12,7 @@ import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ public final class QuerySyntax {
 
     private static String textOf(List<Token> tokens) {
         StringBuilder text = new StringBuilder();
-        tokens.forEach(token -> text.append(token.sql()).append(' '));
+        tokens.forEach(token -> text.append(token.text()).append(' '));
         return text.toString();
     }
 
@@ -116,16 +116,36 @@ public final class QuerySyntax {
             if (text.isEmpty()) {
                 throw new Span(0, 0).error("This is not a query", null);
             }
-            query = Clause.of(text).query();
+            query = SystemCatalog.inColumnOrder(new Clause(placed()).query());
             isParsed = true;
         }
         return query;
     }
 
     /** @throws SqlFailure at a syntax error */
+    public Query parsed() {
+        try {
+            return query();
+        } catch (Refusal e) {
+            throw failure(e);
+        }
+    }
+
+    /** The tokens with their places in {@link #text}, which those that the client has not written have too. */
+    private List<Token> placed() {
+        List<Token> placed = new ArrayList<>(tokens.size());
+        int start = 0;
+        for (Token token : tokens) {
+            placed.add(new Token(token.kind(), token.text(), start));
+            start += token.text().length() + 1;
+        }
+        return placed;
+    }
+
+    /** @throws SqlFailure at a syntax error */
     public Write write() {
         try {
-            Write write = Write.parse(Lexer.statement(text, 0));
+            Write write = Write.parse(placed());
             isParsed = true;
             return write;
         } catch (Refusal e) {
@@ -144,9 +164,9 @@ public final class QuerySyntax {
     public int offsetOf(Span at) {
         int end = 0;
         for (Token token : tokens) {
-            end += token.sql().length() + 1;
+            end += token.text().length() + 1;
             if (end > at.start()) {
-                return token.offset();
+                return token.start();
             }
         }
         return -1;

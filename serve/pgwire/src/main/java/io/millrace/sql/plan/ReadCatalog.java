@@ -11,16 +11,21 @@ import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.plan.spec.CatalogTable;
+import io.millrace.plan.type.NamedType;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.catalog.SqlFunction;
+import io.millrace.planner.postgres.lexer.Lexer;
+import io.millrace.planner.postgres.syntax.FunctionQuery;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.serve.rights.ViewReads;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.ProjectRelations;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -45,6 +50,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What one binding of a client's query can name: the served tables, and the definitions of the project. */
 public final class ReadCatalog implements Catalog {
+    private static final String AS_OWNER = "$owner ";
+
     private final PlanningContext context =
             new PlanningContext(new Configuration(), (one, other, settings) -> ConstantEvaluator.Comparison.UNKNOWN);
     private final NamedQueries namedQueries = NamedQueries.withoutCopies(context);
@@ -62,6 +69,7 @@ public final class ReadCatalog implements Catalog {
     private Supplier<List<String>> tableNames = List::of;
     private boolean hasGivenClock;
     private boolean isPolicy;
+    private int viewDepth;
 
     /** @param now the start of the transaction, in the session's time zone */
     public ReadCatalog(
@@ -97,7 +105,7 @@ public final class ReadCatalog implements Catalog {
 
     /** Whether one of the names that are {@link #read} is that of a table in a {@code SECURITY DEFINER} function of a policy. */
     public static boolean isReadAsOwner(String name) {
-        return name.startsWith(PolicyNames.AS_OWNER);
+        return name.startsWith(AS_OWNER);
     }
 
     /** Whether the time is a constant of the plan. */
@@ -116,14 +124,83 @@ public final class ReadCatalog implements Catalog {
 
     @Override
     public List<SqlFunction> sqlFunctions(String name, boolean asOwner) {
-        String found = definedName(name).orElse(null);
-        if (found != null && isPolicy) {
-            return new PolicyNames(definitions, table -> tables.apply(table).isPresent())
-                    .functions(found, path, asOwner);
+        if (!definitions.hasFunction(name)) {
+            return isPolicy ? List.of() : SystemCatalog.functions(name);
+        } else if (isPolicy) {
+            return map(definitions.overloads(name), definition -> inPolicy(definition, asOwner));
         }
-        return found != null && definitions.isExpandableFunction(found)
-                ? map(definitions.overloads(found), SqlFunction::of)
-                : List.of();
+        return definitions.isExpandableFunction(name) ? map(definitions.overloads(name), SqlFunction::of) : List.of();
+    }
+
+    /** Without a search path of its own, it has that of the policy. */
+    private SqlFunction inPolicy(Statement.CreateFunction definition, boolean isCalledAsOwner) {
+        FunctionQuery body = definition.query();
+        boolean asOwner = isCalledAsOwner || body.isDefiner();
+        // PostgreSQL gives the function's owner for these.
+        if (asOwner
+                && Lexer.statement(body.sql(), 0).stream()
+                        .anyMatch(token -> token.isAny("current_user", "current_role"))) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "current_user has no value in a SECURITY DEFINER function, because functions have no owners",
+                    "Write session_user.");
+        }
+        return new SqlFunction(
+                definition,
+                body.parsed(),
+                Objects.requireNonNullElse(body.path(), path).schemas(),
+                asOwner);
+    }
+
+    @Override
+    public List<String> relationName(List<String> written) {
+        String name = written.getLast();
+        SystemCatalog.Relation system = SystemCatalog.relation(written).orElse(null);
+        if (isInView()
+                || written.size() > 3
+                || (written.size() == 3 && !written.get(0).equals("millrace"))) {
+            return written;
+        } else if (system != null) {
+            return List.of(system.qualifiedName());
+        } else if (written.size() > 1) {
+            return List.of(SearchPath.qualified(written.get(written.size() - 2), name));
+        }
+        boolean reachesPublic = isPolicy || name.contains(".") || path.schemas().contains(SearchPath.PUBLIC);
+        return List.of(path.schemas().stream()
+                .map(schema -> SearchPath.qualified(schema, name))
+                .filter(this::hasRelation)
+                .findFirst()
+                .orElse(
+                        reachesPublic
+                                ? name
+                                : SearchPath.qualified(path.schemas().get(0), name)));
+    }
+
+    @Override
+    public String functionName(String written) {
+        return isInView() ? written : definedName(written).orElse(written);
+    }
+
+    /** The names in a view's query were resolved when it was defined. */
+    private boolean isInView() {
+        return viewDepth > 0;
+    }
+
+    @Override
+    public boolean hasRelation(String name) {
+        return definitions.view(name).isPresent() || tables.apply(name).isPresent();
+    }
+
+    @Override
+    public List<String> asOwner(List<String> relation) {
+        String name = String.join(".", relation);
+        if (definitions.view(name).isPresent()) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "A SECURITY DEFINER function cannot read the plain view " + name,
+                    "Read its tables, or make it a materialized view.");
+        }
+        return hasRelation(name) ? List.of(AS_OWNER + name) : relation;
     }
 
     private LogicalType typeOf(TableColumn column) {
@@ -187,9 +264,11 @@ public final class ReadCatalog implements Catalog {
         outer.add(String.join(".", name));
         named = views.inputs().computeIfAbsent(String.join(".", name), first -> new HashSet<>());
 
+        viewDepth++;
         try {
             return bind.get();
         } finally {
+            viewDepth--;
             named = outer;
         }
     }
@@ -212,7 +291,12 @@ public final class ReadCatalog implements Catalog {
     @Override
     public Optional<Table> table(List<String> written) {
         String name = String.join(".", written);
-        String stored = isPolicy && isReadAsOwner(name) ? name.substring(PolicyNames.AS_OWNER.length()) : name;
+        SystemCatalog.Relation system =
+                isPolicy ? null : SystemCatalog.named(name).orElse(null);
+        if (system != null) {
+            return Optional.of(table(name, system.type(), List.of(), new StoredRows(system)));
+        }
+        String stored = isPolicy && isReadAsOwner(name) ? name.substring(AS_OWNER.length()) : name;
         return Optional.ofNullable(read.get(name))
                 .or(() -> tables.apply(stored))
                 .map(table -> {
@@ -222,35 +306,38 @@ public final class ReadCatalog implements Catalog {
                     // Any cell can be NULL: other programs can write a table's topic.
                     RowType type =
                             new RowType(map(columns, column -> new RowType.RowField(column.name(), typeOf(column))));
-                    ScanNode.Source source = new ScanNode.Source(
-                            new CatalogTable(
-                                    ObjectIdentifier.of("millrace", "public", name),
-                                    new CatalogTable.Definition(
-                                            List.of(),
-                                            List.of(),
-                                            table.visibleKey(),
-                                            List.of(),
-                                            List.of(),
-                                            null,
-                                            Map.of(),
-                                            "")),
-                            type,
-                            List.of(),
-                            new StoredRows());
-                    return new Table(
-                            type,
-                            table.visibleKey(),
-                            List.of(),
-                            LostOrder.NONE,
-                            () -> new Relation(new ScanNode(
-                                    source,
-                                    map(type.getFields(), field -> context.column(field.getName(), field.getType())),
-                                    Lists.range(columns.size()))));
+                    return table(name, type, table.visibleKey(), new StoredRows(null));
                 });
     }
 
+    private Table table(String name, RowType type, List<String> key, StoredRows rows) {
+        RowType stored = (RowType) NamedType.erased(type);
+        ScanNode.Source source = new ScanNode.Source(
+                new CatalogTable(
+                        ObjectIdentifier.of("millrace", "public", name),
+                        new CatalogTable.Definition(
+                                List.of(), List.of(), key, List.of(), List.of(), null, Map.of(), "")),
+                stored,
+                List.of(),
+                rows);
+        return new Table(
+                type,
+                key,
+                List.of(),
+                LostOrder.NONE,
+                () -> new Relation(new ScanNode(
+                        source,
+                        map(stored.getFields(), field -> context.column(field.getName(), field.getType())),
+                        Lists.range(type.getFieldCount()))));
+    }
+
+    /** Empty for a relation of the project. */
+    static Optional<SystemCatalog.Relation> systemRelationOf(ScanNode scan) {
+        return Optional.ofNullable(((StoredRows) scan.source().connector()).system);
+    }
+
     /** A source that takes over no part of a query. */
-    private record StoredRows() implements DynamicTableSource {
+    private record StoredRows(SystemCatalog.@Nullable Relation system) implements DynamicTableSource {
         @Override
         public DynamicTableSource copy() {
             return this;

@@ -5,7 +5,7 @@ import io.millrace.base.Json;
 import io.millrace.data.InfiniteTime;
 import io.millrace.plan.postgres.JsonKernels;
 import io.millrace.plan.postgres.KernelValues;
-import io.millrace.sql.text.Token;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.sql.type.SqlType;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -69,8 +69,8 @@ public final class Representation {
         String text = toText(value);
         return fromText(
                 text.indexOf(0) < 0
-                        ? Token.string(text)
-                        : "(" + Token.string(text).replace("\0", "' || chr(0) || '") + ")",
+                        ? Token.literal(text)
+                        : "(" + Token.literal(text).replace("\0", "' || chr(0) || '") + ")",
                 type);
     }
 
@@ -168,6 +168,15 @@ public final class Representation {
             case TIME_WITHOUT_TIME_ZONE -> cast(sql + " // 1000", type);
             case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> "epoch_us(" + sql + ")";
             default -> ofJson(sql, type);
+        };
+    }
+
+    /** A value of DuckDB as a scan would give it, for the types that the catalog has. */
+    public static String asStored(String sql, LogicalType type) {
+        return switch (type.getTypeRoot()) {
+            case ARRAY -> "to_json(" + cast(sql, type) + ")::VARCHAR";
+            case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> sql + "::TIMESTAMPTZ";
+            default -> cast(sql, type);
         };
     }
 

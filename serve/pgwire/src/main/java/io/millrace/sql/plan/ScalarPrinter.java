@@ -15,7 +15,10 @@ import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.postgres.KernelValues;
 import io.millrace.planner.postgres.BoundRead;
-import io.millrace.sql.text.Token;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.value.CatalogValues;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -29,7 +32,15 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 
 /** Prints expressions. Each text has exactly the {@linkplain Representation type} of its expression, and can be the operand of any operator. */
 final class ScalarPrinter {
+    /** A macro repeats an argument up to so many times, so nested calls grow exponentially. */
+    private static final int MACRO_COPIES = 8;
+    /** DuckDB neither counts the memory of their expansion nor can be interrupted there. */
+    private static final int MAX_MACROS = 1_000;
+
     private final KernelCalls kernels;
+    private int macros;
+    /** How often the present expression is expanded. */
+    private int copies = 1;
 
     ScalarPrinter(KernelCalls kernels) {
         this.kernels = kernels;
@@ -41,7 +52,7 @@ final class ScalarPrinter {
         } else if (value instanceof Literal literal) {
             return Representation.literal(KernelValues.fromInternal(literal.value(), literal.type()), literal.type());
         } else if (value instanceof FieldAccess field) {
-            return member(print(field.input()), Token.string(field.name()), field.type());
+            return member(print(field.input()), Token.literal(field.name()), field.type());
         } else if (value instanceof Call call) {
             Kernel kernel = Kernel.of(call.function()).orElse(null);
             return kernel == null
@@ -82,6 +93,8 @@ final class ScalarPrinter {
     private String builtIn(Call call) {
         if (kernels.concatenates(call)) {
             return kernels.print(call, this::print);
+        } else if (call.calls(CatalogValues.CALL)) {
+            return macro(call);
         }
         String name = Scalars.operator(call);
         List<String> operands = map(call.operands(), this::print);
@@ -112,7 +125,7 @@ final class ScalarPrinter {
                                 Lists.zip(
                                         ((RowType) type).getFields(),
                                         operands,
-                                        (field, value) -> Token.string(field.getName()) + ", "
+                                        (field, value) -> Token.literal(field.getName()) + ", "
                                                 + Representation.asJson(value, field.getType())))
                         + ")::VARCHAR";
             case "ITEM" ->
@@ -132,6 +145,20 @@ final class ScalarPrinter {
             default ->
                 throw new UnprintableException("The function " + call.function().displayName());
         };
+    }
+
+    private String macro(Call call) {
+        macros += copies;
+        if (macros > MAX_MACROS) {
+            throw new SqlFailure(
+                    SqlState.LIMIT_EXCEEDED,
+                    "the query calls too many functions of the catalog, or they are nested too deeply",
+                    "Split the query.");
+        }
+        copies *= MACRO_COPIES;
+        List<String> arguments = map(call.operands().subList(1, call.operands().size()), this::print);
+        copies /= MACRO_COPIES;
+        return cast(((Literal) operand(call, 0)).value() + "(" + String.join(", ", arguments) + ")", call.type());
     }
 
     private static String infix(String symbol, List<String> operands) {

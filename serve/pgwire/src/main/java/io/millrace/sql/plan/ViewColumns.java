@@ -4,10 +4,10 @@ import io.millrace.base.SearchPath;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class ViewColumns {
     public static TableDescriptor of(
             String view, ReadDefinitions definitions, Function<String, Optional<TableDescriptor>> tables) {
         QuerySyntax syntax = new QuerySyntax(
-                Statements.of("SELECT * FROM " + Token.name(view)).getFirst());
+                Statements.of("SELECT * FROM " + Token.identifier(view)).getFirst());
         try {
             BoundRead bound = BoundRead.of(
                     syntax.query(),

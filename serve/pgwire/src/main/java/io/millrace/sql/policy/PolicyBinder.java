@@ -7,17 +7,17 @@ import io.millrace.data.MillraceException;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.postgres.PolicyForms;
 import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.serve.store.Index;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.exec.RowTest;
-import io.millrace.sql.plan.PolicyNames;
 import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.plan.ReadCatalog;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -116,12 +116,10 @@ public final class PolicyBinder {
     }
 
     private BoundCondition bind(Key key) {
-        String query = "SELECT true FROM " + Token.name(RowTest.TESTED) + " AS " + Token.name(key.table.name())
-                + " WHERE (" + key.condition.using() + ")";
+        String query = "SELECT true FROM public." + Token.identifier(RowTest.TESTED) + " AS "
+                + Token.identifier(key.table.name()) + " WHERE (" + key.condition.using() + ")";
         try {
-            return new PolicyNames(definitions, name -> tables.apply(name).isPresent())
-                                    .query(query, key.condition.path())
-                            instanceof Query.Select select
+            return Clause.of(query).query() instanceof Query.Select select
                     ? divide(key, select, requireNonNull(select.where()), false)
                     : new BoundCondition.Invalid("It is not a condition");
         } catch (SqlFailure e) {

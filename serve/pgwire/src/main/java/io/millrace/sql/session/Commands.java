@@ -1,15 +1,14 @@
 package io.millrace.sql.session;
 
 import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.sql.table.Rows;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -42,13 +41,13 @@ final class Commands {
     }
 
     Prepared read() {
-        return switch (tokens.next().text()) {
+        return switch (tokens.take().value()) {
             case "begin", "start" -> begin();
             case "commit", "end" -> end(true);
             case "rollback", "abort" -> end(false);
             case "savepoint" -> withSavepoint("SAVEPOINT", transaction::save);
             case "release" -> withSavepoint("RELEASE", transaction::release);
-            case "set" -> tokens.take("constraints") ? setConstraints() : Prepared.doing("SET", set());
+            case "set" -> tokens.accept("constraints") ? setConstraints() : Prepared.doing("SET", set());
             case "reset" -> reset();
             case "show" -> show();
             case "unlisten" -> unlisten();
@@ -58,13 +57,13 @@ final class Commands {
 
     private Prepared setConstraints() {
         List<String> names = new ArrayList<>();
-        if (!tokens.take("all")) {
+        if (!tokens.accept("all")) {
             do {
                 List<String> path = tokens.path();
                 names.add(path.get(path.size() - 1));
-            } while (tokens.take(","));
+            } while (tokens.accept(","));
         }
-        boolean defers = tokens.take("deferred");
+        boolean defers = tokens.accept("deferred");
         if (!defers) {
             tokens.expect("immediate");
         }
@@ -77,17 +76,17 @@ final class Commands {
 
     /** There is no LISTEN, so there is never anything to end. */
     private Prepared unlisten() {
-        if (!tokens.take("*")) {
-            tokens.name();
+        if (!tokens.accept("*")) {
+            tokens.label();
         }
         return Prepared.doing("UNLISTEN", () -> {});
     }
 
     /** A session has no temporary tables or cached plans. */
     private Prepared discard() {
-        if (tokens.take("sequences")) {
+        if (tokens.accept("sequences")) {
             return Prepared.doing("DISCARD SEQUENCES", session.functions()::forgetSequences);
-        } else if (tokens.takeAny("temp", "temporary", "plans")) {
+        } else if (tokens.acceptAny("temp", "temporary", "plans")) {
             String what = tokens.peek(-1).text().toUpperCase(Locale.ROOT);
             return Prepared.doing("DISCARD " + what.replace("TEMPORARY", "TEMP"), () -> {});
         }
@@ -96,7 +95,7 @@ final class Commands {
     }
 
     private Prepared begin() {
-        tokens.takeAny("transaction", "work");
+        tokens.acceptAny("transaction", "work");
         Runnable modes = modes(Settings.ISOLATION, true);
         return Prepared.doing("BEGIN", () -> {
             transaction.begin();
@@ -109,15 +108,15 @@ final class Commands {
         List<String> levels = new ArrayList<>();
         List<String> readOnly = new ArrayList<>();
         while (!tokens.isAtEnd()) {
-            if (tokens.take("isolation", "level")) {
+            if (tokens.accept("isolation", "level")) {
                 levels.add(Settings.ISOLATIONS.stream()
-                        .filter(level -> tokens.take(level.split(" ")))
+                        .filter(level -> tokens.accept(level.split(" ")))
                         .findFirst()
-                        .orElseThrow(tokens::unexpected));
-            } else if (tokens.take("read", "only") || tokens.take("read", "write")) {
+                        .orElseThrow(() -> tokens.unexpected("an isolation level")));
+            } else if (tokens.accept("read", "only") || tokens.accept("read", "write")) {
                 readOnly.add(tokens.peek(-1).is("only") ? "on" : "off");
-            } else if (!tokens.takeAny(",", "not", "deferrable")) {
-                throw tokens.unexpected();
+            } else if (!tokens.acceptAny(",", "not", "deferrable")) {
+                throw tokens.unexpected("a transaction mode");
             }
         }
         return () -> {
@@ -130,42 +129,42 @@ final class Commands {
     }
 
     private Prepared end(boolean commits) {
-        tokens.takeAny("transaction", "work");
-        if (!commits && tokens.take("to")) {
+        tokens.acceptAny("transaction", "work");
+        if (!commits && tokens.accept("to")) {
             Prepared back = withSavepoint("ROLLBACK", transaction::rollBackTo);
             return new Ending(() -> back.run(List.of()).tag(0));
         }
-        boolean chains = !tokens.take("and", "no", "chain") && tokens.take("and", "chain");
+        boolean chains = !tokens.accept("and", "no", "chain") && tokens.accept("and", "chain");
         return new Ending(
                 () -> (chains ? transaction.chain(commits) : transaction.end(commits)) ? "COMMIT" : "ROLLBACK");
     }
 
     private Prepared withSavepoint(String tag, Consumer<String> action) {
-        tokens.take("savepoint");
-        String name = tokens.name();
+        tokens.accept("savepoint");
+        String name = tokens.label();
         return Prepared.doing(tag, () -> action.accept(name));
     }
 
     private Runnable set() {
-        if (tokens.take("session", "characteristics", "as", "transaction")) {
+        if (tokens.accept("session", "characteristics", "as", "transaction")) {
             return modes(Settings.DEFAULT_ISOLATION, false);
         }
-        boolean isLocal = tokens.take("local");
+        boolean isLocal = tokens.accept("local");
         if (!tokens.peek(1).is("authorization")) {
-            tokens.take("session");
+            tokens.accept("session");
         }
-        if (tokens.take("transaction")) {
+        if (tokens.accept("transaction")) {
             return modes(Settings.ISOLATION, true);
         }
         String name = setting();
-        tokens.takeAny("=", "to");
-        String value = tokens.takeAny("default", "local")
+        tokens.acceptAny("=", "to");
+        String value = tokens.acceptAny("default", "local")
                 ? null
                 : name.equals(SearchPath.SETTING)
                         ? schemaList()
-                        : tokens.next().text()
-                                + tokens.until(Set.of()).stream()
-                                        .map(token -> token.is(",") ? ", " : token.text())
+                        : tokens.take().value()
+                                + tokens.rest().stream()
+                                        .map(token -> token.is(",") ? ", " : token.value())
                                         .collect(Collectors.joining());
         return () -> {
             if (name.equals(Settings.ROLE) && value != null && !value.equalsIgnoreCase(Settings.NO_ROLE)) {
@@ -179,31 +178,32 @@ final class Commands {
     private String schemaList() {
         StringJoiner list = new StringJoiner(", ");
         do {
-            Token schema = tokens.next();
-            list.add(schema.text().matches("[a-z_0-9]*|.*[,\"].*") ? schema.text() : Token.name(schema.text()));
-        } while (tokens.take(","));
+            Token schema = tokens.take();
+            list.add(
+                    schema.value().matches("[a-z_0-9]*|.*[,\"].*") ? schema.value() : Token.identifier(schema.value()));
+        } while (tokens.accept(","));
         return list.toString();
     }
 
     private String setting() {
-        if (tokens.take("time", "zone") || tokens.take("timezone")) {
+        if (tokens.accept("time", "zone") || tokens.accept("timezone")) {
             return "TimeZone";
-        } else if (tokens.take("transaction", "isolation", "level")) {
+        } else if (tokens.accept("transaction", "isolation", "level")) {
             return Settings.ISOLATION;
-        } else if (tokens.take("session", "authorization")) {
+        } else if (tokens.accept("session", "authorization")) {
             return "session_authorization";
-        } else if (tokens.take("schema")) {
+        } else if (tokens.accept("schema")) {
             return "search_path";
         }
-        StringJoiner name = new StringJoiner(".").add(tokens.take("names") ? "client_encoding" : tokens.name());
-        while (tokens.take(".")) {
-            name.add(tokens.name());
+        StringJoiner name = new StringJoiner(".").add(tokens.accept("names") ? "client_encoding" : tokens.label());
+        while (tokens.accept(".")) {
+            name.add(tokens.label());
         }
         return name.toString();
     }
 
     private Prepared reset() {
-        if (tokens.take("all")) {
+        if (tokens.accept("all")) {
             return Prepared.doing("RESET", () -> {
                 String role = session.settings().get(Settings.ROLE); // as in PostgreSQL, it stays
                 transaction.resetAll();
@@ -215,13 +215,13 @@ final class Commands {
     }
 
     private Prepared show() {
-        if (tokens.take("all")) {
+        if (tokens.accept("all")) {
             return shown(
                     () -> session.settings().all().entrySet().stream()
                             .map(entry -> List.of(entry.getKey(), entry.getValue())),
                     "name",
                     "setting");
-        } else if (tokens.take("tables")) {
+        } else if (tokens.accept("tables")) {
             return shown(
                     () -> session.tables()
                             .descriptors()

@@ -2,6 +2,7 @@ package io.millrace.sql.session;
 
 import io.millrace.base.privileges.Privilege;
 import io.millrace.optimizer.logical.Lists;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.copy.CopyOptions;
@@ -13,13 +14,14 @@ import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.edit.TableView;
 import io.millrace.sql.edit.WritePlan;
 import io.millrace.sql.edit.WriteSet;
+import io.millrace.sql.exec.Explain;
 import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.table.GivenRows;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.type.ResultColumn;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,8 +79,8 @@ public final class CopyIn implements Prepared {
             return row -> true;
         }
         QuerySyntax syntax = new QuerySyntax(Lists.concat(
-                LockingQuery.words(
-                        "delete from " + Token.name(rules.descriptor().name()) + " where"),
+                Statements.words(
+                        "delete from " + Token.identifier(rules.descriptor().name()) + " where"),
                 condition));
         QueryPlanner planner = new QueryPlanner(
                 session,
@@ -98,13 +100,13 @@ public final class CopyIn implements Prepared {
                     SqlState.NOT_SUPPORTED,
                     "the WHERE of a COPY cannot have a subquery",
                     null,
-                    condition.getFirst().offset());
+                    condition.getFirst().start());
         }
         QueryContext context = session.contextOfOnly(new ReadPoint(Map.of(), List.of()));
         return row -> {
             try (Rows found = planner.run(
                     choice,
-                    List.of(),
+                    Explain.NO,
                     choice.plan().columns(),
                     context,
                     new GivenRows(Collections.singletonList(row)))) {

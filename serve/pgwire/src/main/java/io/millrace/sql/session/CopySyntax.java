@@ -1,11 +1,11 @@
 package io.millrace.sql.session;
 
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.sql.copy.CopyOptions;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,13 +19,13 @@ final class CopySyntax {
     /** @param writes null where nothing can be written */
     static Prepared read(Tokens tokens, Session session, @Nullable Writes writes) {
         tokens.expect("copy");
-        if (tokens.isAtBracket()) {
+        if (tokens.is("(")) {
             return out(tokens.inBrackets(), tokens, session);
         }
         List<Token> table = tokens.until(Set.of("(", "to", "from"));
-        List<Token> columns = tokens.isAtBracket() ? tokens.inBrackets() : List.of();
-        if (!tokens.take("from")) {
-            List<Token> query = new ArrayList<>(Statements.of("SELECT * FROM").get(0));
+        List<Token> columns = tokens.is("(") ? tokens.inBrackets() : List.of();
+        if (!tokens.accept("from")) {
+            List<Token> query = new ArrayList<>(Statements.words("SELECT * FROM"));
             if (!columns.isEmpty()) {
                 query.remove(1);
                 query.addAll(1, columns);
@@ -34,19 +34,18 @@ final class CopySyntax {
             return out(query, tokens, session);
         } else if (writes == null) {
             throw SqlFailure.readOnly("COPY FROM");
-        } else if (!tokens.take("stdin")) {
+        } else if (!tokens.accept("stdin")) {
             throw new SqlFailure(
                     SqlState.NOT_ALLOWED, "COPY reads from STDIN only", "psql's \\copy reads a file on the client.");
         }
         Tokens name = new Tokens(table);
-        name.skipSchema();
-        String target = name.name();
+        String target = session.names().relation(name.path());
         name.expectEnd();
         Tokens given = new Tokens(tokens.until(Set.of("where")));
         CopyOptions options = options(given, true, session);
         given.expectEnd();
-        if (tokens.take("where") && tokens.isAtEnd()) {
-            throw tokens.unexpected();
+        if (tokens.accept("where") && tokens.isAtEnd()) {
+            throw tokens.unexpected("a condition");
         }
         return new CopyIn(
                 session,
@@ -54,11 +53,11 @@ final class CopySyntax {
                 target,
                 columns.stream().filter(token -> !token.is(",")).toList(),
                 options,
-                tokens.until(Set.of()));
+                tokens.rest());
     }
 
     private static Prepared out(List<Token> query, Tokens rest, Session session) {
-        if (!rest.take("to", "stdout")) {
+        if (!rest.accept("to", "stdout")) {
             throw new SqlFailure(
                     SqlState.NOT_ALLOWED, "COPY writes to STDOUT only", "psql's \\copy writes a file on the client.");
         }
@@ -70,9 +69,9 @@ final class CopySyntax {
     }
 
     private static CopyOptions options(Tokens tokens, boolean isInput, Session session) {
-        tokens.take("with");
+        tokens.accept("with");
         return CopyOptions.read(
-                tokens.isAtBracket() ? new Tokens(tokens.inBrackets()) : tokens,
+                tokens.is("(") ? new Tokens(tokens.inBrackets()) : tokens,
                 isInput,
                 session.settings().encoding());
     }

@@ -1,16 +1,16 @@
 package io.millrace.sql.session;
 
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,18 +51,19 @@ public final class Cursors {
 
     Prepared declare(Tokens tokens, List<@Nullable SqlType> declared) {
         tokens.expect("declare");
-        String name = tokens.name();
-        tokens.takeAny("insensitive", "asensitive");
-        if (!tokens.take("no", "scroll") && tokens.take("scroll")) {
+        String name = tokens.label();
+        tokens.acceptAny("insensitive", "asensitive");
+        if (!tokens.accept("no", "scroll") && tokens.accept("scroll")) {
             throw forwardOnly();
         }
         tokens.expect("cursor");
-        boolean isHeld = !tokens.take("without", "hold") && tokens.take("with", "hold");
+        boolean isHeld = !tokens.accept("without", "hold") && tokens.accept("with", "hold");
         tokens.expect("for");
-        if (PreparedWrite.matches(tokens.rest())) {
-            throw tokens.unexpected();
+        List<Token> statement = tokens.rest();
+        if (PreparedWrite.matches(statement)) {
+            throw new Tokens(statement).unexpected("a query");
         }
-        Prepared query = session.query(tokens.until(Set.of()), declared);
+        Prepared query = session.query(statement, declared);
         return new Prepared() {
             @Override
             public List<SqlType> parameterTypes() {
@@ -90,23 +91,23 @@ public final class Cursors {
     }
 
     Prepared fetch(Tokens tokens) {
-        boolean skips = tokens.next().is("move");
-        if (skips && tokens.take("backward", "all")) {
-            tokens.takeAny("from", "in");
-            String name = tokens.name();
+        boolean skips = tokens.take().is("move");
+        if (skips && tokens.accept("backward", "all")) {
+            tokens.acceptAny("from", "in");
+            String name = tokens.label();
             return arguments -> Rows.done("MOVE " + rewind(find(name)));
         }
-        tokens.takeAny("next", "forward");
-        if (tokens.takeAny("prior", "first", "last", "absolute", "relative", "backward", "-")) {
+        tokens.acceptAny("next", "forward");
+        if (tokens.acceptAny("prior", "first", "last", "absolute", "relative", "backward", "-")) {
             throw forwardOnly();
         }
-        long count = tokens.take("all")
+        long count = tokens.accept("all")
                 ? Long.MAX_VALUE
-                : tokens.peek().sql().matches("\\d{1,18}")
-                        ? Long.parseLong(tokens.next().text())
+                : tokens.peek().text().matches("\\d{1,18}")
+                        ? Long.parseLong(tokens.take().value())
                         : 1;
-        tokens.takeAny("from", "in");
-        String name = tokens.name();
+        tokens.acceptAny("from", "in");
+        String name = tokens.label();
         if (skips) {
             return arguments -> {
                 Rows portal = open.containsKey(name) ? null : portals.apply(name);
@@ -155,10 +156,10 @@ public final class Cursors {
 
     Prepared close(Tokens tokens) {
         tokens.expect("close");
-        if (tokens.take("all")) {
+        if (tokens.accept("all")) {
             return Prepared.doing("CLOSE CURSOR ALL", this::closeAll);
         }
-        String name = tokens.name();
+        String name = tokens.label();
         return Prepared.doing("CLOSE CURSOR", () -> remove(name));
     }
 

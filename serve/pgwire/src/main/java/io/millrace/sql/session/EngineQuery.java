@@ -1,12 +1,14 @@
 package io.millrace.sql.session;
 
 import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.sql.text.Statements.words;
 
 import io.millrace.planner.postgres.BoundRead;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.sql.table.ProjectRelations;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
+import io.millrace.sql.text.Statements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -38,10 +40,10 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
         Tokens tokens = new Tokens(query);
         while (!tokens.isAtEnd()) {
             String schema = tokens.peek(-1).is(".") && !tokens.peek(-2).is("public")
-                    ? tokens.peek(-2).text() + "."
+                    ? tokens.peek(-2).value() + "."
                     : "";
-            Token token = tokens.next();
-            if (token.isName() && tokens.peek().is("(") && isWanted.test(schema + token.text())) {
+            Token token = tokens.take();
+            if (token.isLabel() && tokens.peek().is("(") && isWanted.test(schema + token.value())) {
                 return true;
             }
         }
@@ -57,22 +59,21 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
         List<Token> body = tokens.until(AFTER_BODY);
         ProjectRelations.Computed result = planner.apply(text(body, arguments));
         List<String> names = map(result.descriptor().columns(), TableColumn::name);
-        List<Token> outer = new ArrayList<>(List.of(sql("SELECT " + String.join(", ", map(names, Token::name))
-                + " FROM " + Token.name(result.descriptor().name()))));
+        List<Token> outer = new ArrayList<>(words("SELECT " + String.join(", ", map(names, Token::identifier))
+                + " FROM public." + Token.identifier(result.descriptor().name())));
         List<Token> sortItems = new ArrayList<>();
-        for (boolean isFirst = true; isFirst ? tokens.take("order", "by") : tokens.take(","); isFirst = false) {
-            outer.add(sql(isFirst ? "ORDER BY" : ","));
+        for (boolean isFirst = true; isFirst ? tokens.accept("order", "by") : tokens.accept(","); isFirst = false) {
+            outer.addAll(words(isFirst ? "ORDER BY" : ","));
             List<Token> key = tokens.until(AFTER_KEY);
             if (key.size() == 1
-                    && (key.get(0).kind() == Token.Kind.NUMBER
-                            || names.contains(key.get(0).text()))) {
+                    && (key.get(0).isNumber() || names.contains(key.get(0).value()))) {
                 outer.addAll(key);
             } else {
-                String name = Token.name("millrace order " + sortItems.size());
-                sortItems.add(sql(", " + text(key, arguments) + " AS " + name));
-                outer.add(sql(name));
+                String name = Token.identifier("millrace order " + sortItems.size());
+                sortItems.addAll(words(", " + text(key, arguments) + " AS " + name));
+                outer.addAll(words(name));
             }
-            while (tokens.takeAny("asc", "desc", "nulls", "first", "last")) {
+            while (tokens.acceptAny("asc", "desc", "nulls", "first", "last")) {
                 outer.add(tokens.peek(-1));
             }
         }
@@ -85,14 +86,10 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
         Tokens tokens = new Tokens(select);
         do {
             tokens.until(Set.of("from"));
-        } while (tokens.peek(-1).is("distinct") && tokens.take("from"));
+        } while (tokens.peek(-1).is("distinct") && tokens.accept("from"));
         List<Token> all = new ArrayList<>(select);
-        all.addAll(select.size() - tokens.rest().size(), items);
+        all.addAll(tokens.position(), items);
         return all;
-    }
-
-    private static Token sql(String text) {
-        return new Token(Token.Kind.SQL, text, -1);
     }
 
     private static String text(List<Token> tokens, List<BoundRead.Argument> arguments) {
@@ -100,14 +97,14 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
                 " ",
                 map(
                         tokens,
-                        token -> token.kind() == Token.Kind.PARAMETER
-                                ? literal(arguments.get(token.parameter()))
-                                : token.sql()));
+                        token -> Statements.isParameter(token)
+                                ? literal(arguments.get(Statements.position(token)))
+                                : token.text()));
     }
 
     private static String literal(BoundRead.Argument argument) {
         String text = argument.text();
-        String literal = text == null ? "NULL" : Token.string(text);
+        String literal = text == null ? "NULL" : Token.literal(text);
         return argument.type() == null ? literal : "CAST(" + literal + " AS " + argument.type() + ")";
     }
 }

@@ -1,16 +1,21 @@
 package io.millrace.sql.session;
 
+import static io.millrace.optimizer.logical.Lists.concat;
+import static io.millrace.sql.text.Statements.words;
+
 import io.millrace.base.privileges.Privilege;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.Source;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.TableView;
 import io.millrace.sql.edit.WriteSet;
+import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.util.ArrayList;
@@ -18,7 +23,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class LockingQuery implements Prepared {
     private static final String VERB = "SELECT FOR UPDATE";
     private static final Set<String> STRENGTHS = Set.of("update", "share", "no", "key");
-    private static final Set<String> GROUPING = Set.of("group", "having", "union", "intersect", "except");
-    private static final Set<String> AFTER_FROM = Set.of("where", "order", "limit", "offset", "fetch");
-    private static final Set<String> JOINS =
-            Set.of("join", "inner", "left", "right", "full", "cross", "natural", "on", "using");
 
     private final Session session;
     private final Writes writes;
@@ -58,15 +58,15 @@ final class LockingQuery implements Prepared {
         Tokens in = new Tokens(statement);
         List<Token> plain = new ArrayList<>(in.until(Set.of("for")));
         in.expect("for");
-        if (!(in.takeAny("update", "share") || in.take("no", "key", "update") || in.take("key", "share"))) {
-            throw in.unexpected();
+        if (!(in.acceptAny("update", "share") || in.accept("no", "key", "update") || in.accept("key", "share"))) {
+            throw in.unexpected("UPDATE or SHARE");
         }
         List<String> only = new ArrayList<>();
-        for (boolean hasMore = in.take("of"); hasMore; hasMore = in.take(",")) {
-            only.add(in.name());
+        for (boolean hasMore = in.accept("of"); hasMore; hasMore = in.accept(",")) {
+            only.add(in.label());
         }
-        this.skips = in.take("skip", "locked");
-        this.waits = !skips && !in.take("nowait");
+        this.skips = in.accept("skip", "locked");
+        this.waits = !skips && !in.accept("nowait");
         plain.addAll(in.rest());
         this.query = new PreparedQuery(session, withKeys(plain, only), declared);
     }
@@ -74,7 +74,8 @@ final class LockingQuery implements Prepared {
     /** The index of the first locking clause; -1 if there is none. */
     static int clauseIn(List<Token> statement) {
         for (int i = 1; i < statement.size(); i++) {
-            if (statement.get(i - 1).is("for") && statement.get(i).isOneOf(STRENGTHS)) {
+            if (statement.get(i - 1).is("for")
+                    && STRENGTHS.contains(statement.get(i).text())) {
                 return i - 1;
             }
         }
@@ -89,33 +90,20 @@ final class LockingQuery implements Prepared {
     }
 
     private List<Token> withKeys(List<Token> plain, List<String> only) {
+        lockTables(new QuerySyntax(plain).parsed(), only);
         Tokens in = new Tokens(plain);
-        if (!in.peek().is("select")
-                || in.peek(1).is("distinct")
-                || new Tokens(plain).until(GROUPING).size() < plain.size()) {
-            throw unsupported("with WITH, DISTINCT, GROUP BY or a set operation");
-        }
         List<Token> all = new ArrayList<>(in.until(Set.of("from")));
-        findTables(new Tokens(new Tokens(in.rest()).until(AFTER_FROM)), only);
         for (Locked table : tables) {
             table.descriptor
                     .primaryKey()
-                    .forEach(column -> select(all, words(Token.name(table.alias) + "." + Token.name(column))));
+                    .forEach(column ->
+                            select(all, words(Token.identifier(table.alias) + "." + Token.identifier(column))));
         }
         List<Token> rest = in.until(skips ? Set.of("limit", "offset", "fetch") : Set.of());
-        if (in.take("limit") || in.take("fetch", "first") || in.take("fetch", "next")) {
+        if (in.accept("limit") || in.accept("fetch", "first") || in.accept("fetch", "next")) {
             List<Token> limit = in.until(Set.of("offset", "row", "rows"));
-            var unused = in.take("row", "only") || in.take("rows", "only");
-            select(
-                    all,
-                    Stream.of(
-                                    words("cast"),
-                                    List.of(symbol("(")),
-                                    limit.isEmpty() ? words("1") : limit,
-                                    words("as bigint"),
-                                    List.of(symbol(")")))
-                            .flatMap(List::stream)
-                            .toList());
+            var unused = in.accept("row", "only") || in.accept("rows", "only");
+            select(all, concat(concat(words("cast("), limit.isEmpty() ? words("1") : limit), words("as bigint)")));
             selectsLimit = true;
         }
         if (!in.isAtEnd()) {
@@ -126,42 +114,42 @@ final class LockingQuery implements Prepared {
     }
 
     private void select(List<Token> items, List<Token> value) {
-        items.add(symbol(","));
+        items.addAll(words(","));
         items.addAll(value);
         items.addAll(words("as \"lock " + addedColumns++ + "\""));
     }
 
-    private static Token symbol(String text) {
-        return new Token(Token.Kind.SYMBOL, text, -1);
-    }
-
-    static List<Token> words(String text) {
-        return Statements.of(text).get(0).stream()
-                .map(token -> new Token(token.kind(), token.text(), -1))
-                .toList();
-    }
-
-    private void findTables(Tokens from, List<String> only) {
-        while (from.takeAny("from", ",", "join")) {
-            from.skipSchema();
-            if (from.peek().isName() && !from.peek(1).is("(")) {
-                String name = from.name();
-                String alias =
-                        from.take("as") || (from.peek().isName() && !from.peek().isOneOf(JOINS)) ? from.name() : name;
-                if (only.isEmpty() || only.contains(alias)) {
-                    tables.add(new Locked(
-                            alias, writes.table(VERB, name, Privilege.UPDATE).descriptor()));
-                }
-            } else if (only.isEmpty()) {
-                throw unsupported("for a subquery or function in FROM");
-            }
-            from.until(Set.of(",", "join"));
+    private void lockTables(Query query, List<String> only) {
+        if (!((query instanceof Query.Sorted sorted ? sorted.query() : query) instanceof Query.Select select)
+                || select.isDistinct()
+                || !select.distinctOn().isEmpty()
+                || !select.groupingSets().isEmpty()
+                || select.having() != null) {
+            throw unsupported("with WITH, DISTINCT, GROUP BY or a set operation");
         }
+        select.from().forEach(source -> lockTables(source, only));
         if (tables.size() < only.size()) {
             throw new SqlFailure(
                     SqlState.UNKNOWN_TABLE, "a name after FOR UPDATE OF is not a table of the FROM clause");
         } else if (tables.stream().anyMatch(table -> table.descriptor.hasHiddenKey())) {
             throw unsupported("for a table without a primary key");
+        }
+    }
+
+    private void lockTables(Source source, List<String> only) {
+        if (source instanceof Source.Join join) {
+            lockTables(join.left(), only);
+            lockTables(join.right(), only);
+        } else if (source instanceof Source.Table table) {
+            String name = session.names().relation(table.path());
+            String alias = table.alias().name();
+            if (only.isEmpty() || only.contains(alias == null ? table.path().getLast() : alias)) {
+                tables.add(new Locked(
+                        alias == null ? name : alias,
+                        writes.table(VERB, name, Privilege.UPDATE).descriptor()));
+            }
+        } else if (only.isEmpty()) {
+            throw unsupported("for a subquery or function in FROM");
         }
     }
 

@@ -1,8 +1,9 @@
 package io.millrace.sql.session;
 
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.sql.table.Rows;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.util.ArrayList;
@@ -93,10 +94,11 @@ final class LockingSubquery implements Prepared {
         Token operator = before.get(Math.max(0, before.size() - 2));
         boolean isList = columns.size() == 1
                 && ((operator.is("in") && !rows.isEmpty()) || (operator.is("=") && tuples.size() == 1));
-        String names = columns.stream().map(column -> Token.name(column.name())).collect(Collectors.joining(", "));
+        String names =
+                columns.stream().map(column -> Token.identifier(column.name())).collect(Collectors.joining(", "));
         String list = String.join(", ", tuples);
         try (Rows result = with(
-                        LockingQuery.words(
+                        Statements.words(
                                 isList
                                         ? list
                                         : "select * from (values " + list + ") as taken (" + names + ") where "

@@ -1,11 +1,11 @@
 package io.millrace.sql.session;
 
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextValues;
@@ -94,21 +94,21 @@ public final class NamedStatements {
     }
 
     Prepared read(Tokens tokens) {
-        Token verb = tokens.next();
-        tokens.take("prepare");
-        if (verb.is("deallocate") && tokens.take("all")) {
+        Token verb = tokens.take();
+        tokens.accept("prepare");
+        if (verb.is("deallocate") && tokens.accept("all")) {
             return Prepared.doing("DEALLOCATE ALL", this::clear);
         }
-        String name = tokens.name();
+        String name = tokens.label();
         if (verb.is("deallocate")) {
             return Prepared.doing("DEALLOCATE", () -> remove(name));
         }
-        List<Token> list = tokens.isAtBracket() ? tokens.inBrackets() : List.of();
+        List<Token> list = tokens.is("(") ? tokens.inBrackets() : List.of();
         if (verb.is("execute")) {
             return Prepared.giving(() -> get(name).statement.columns(), () -> execute(get(name).statement, list));
         }
         tokens.expect("as");
-        Prepared query = session.keptQuery(tokens.until(Set.of()), types(list));
+        Prepared query = session.keptQuery(tokens.rest(), types(list));
         return Prepared.doing("PREPARE", () -> put(name, query));
     }
 
@@ -149,10 +149,9 @@ public final class NamedStatements {
         List<Token> query = new ArrayList<>();
         Tokens tokens = new Tokens(items);
         do {
-            query.addAll(Statements.of((query.isEmpty() ? "SELECT " : ", ") + beforeEach)
-                    .get(0));
+            query.addAll(Statements.words((query.isEmpty() ? "SELECT " : ", ") + beforeEach));
             query.addAll(tokens.until(Set.of(",")));
-        } while (tokens.take(","));
+        } while (tokens.accept(","));
         return session.query(query, List.of());
     }
 }

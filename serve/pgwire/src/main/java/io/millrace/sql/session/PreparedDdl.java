@@ -2,6 +2,8 @@ package io.millrace.sql.session;
 
 import io.millrace.base.SearchPath;
 import io.millrace.plan.OnChange;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.serve.log.LogUnavailableException;
 import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.sql.edit.Editor;
@@ -10,8 +12,6 @@ import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -78,15 +78,15 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
 
     private static @Nullable String kind(List<Token> statement) {
         Tokens tokens = new Tokens(statement);
-        if (tokens.takeAny("comment", "do", "grant", "revoke")) {
+        if (tokens.acceptAny("comment", "do", "grant", "revoke")) {
             return "";
-        } else if (!tokens.takeAny("create", "drop", "alter")) {
+        } else if (!tokens.acceptAny("create", "drop", "alter")) {
             return null;
         }
-        tokens.take("or", "replace");
-        tokens.takeAny("unique", "unlogged", "constraint");
+        tokens.accept("or", "replace");
+        tokens.acceptAny("unique", "unlogged", "constraint");
         return KINDS.stream()
-                .filter(kind -> tokens.take(kind.split(" ")))
+                .filter(kind -> tokens.accept(kind.split(" ")))
                 .findFirst()
                 .orElse(null);
     }
@@ -115,7 +115,7 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
         } catch (SqlFailure e) {
             throw e.offset() < 0
                     ? e
-                    : new SqlFailure(e.state(), String.valueOf(e.getMessage()), e.hint(), verb.offset() + e.offset());
+                    : new SqlFailure(e.state(), String.valueOf(e.getMessage()), e.hint(), verb.start() + e.offset());
         }
         if (!defined.newKeys().isEmpty()) {
             writes.foreignKeys().validate(defined.name(), defined.newKeys());

@@ -6,6 +6,7 @@ import io.millrace.base.RowPolicy;
 import io.millrace.base.SearchPath;
 import io.millrace.base.privileges.Privilege;
 import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement.Change;
 import io.millrace.planner.postgres.syntax.PrivilegeStatement.Scope;
@@ -18,7 +19,6 @@ import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -50,7 +50,7 @@ final class PreparedGrant implements Prepared {
                     SqlState.SYNTAX,
                     String.valueOf(e.getMessage()),
                     e.hint(),
-                    tokens.get(0).offset() + text.codePointCount(0, Math.min(text.length(), e.at().start())));
+                    tokens.get(0).start() + e.at().start());
         }
     }
 

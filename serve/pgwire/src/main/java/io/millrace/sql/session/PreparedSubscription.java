@@ -1,9 +1,9 @@
 package io.millrace.sql.session;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.SubscribeSyntax;
 import io.millrace.sql.table.Subscription;
-import io.millrace.sql.text.Token;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.util.List;
@@ -23,7 +23,7 @@ final class PreparedSubscription implements Prepared {
     }
 
     private SubscribeSyntax request() {
-        return new SubscribeSyntax(statement, session.tables());
+        return new SubscribeSyntax(statement, session.tables(), session.names()::relation);
     }
 
     @Override

@@ -4,9 +4,10 @@ import static io.millrace.optimizer.logical.Lists.concat;
 
 import io.millrace.base.privileges.Privilege;
 import io.millrace.planner.postgres.WriteQuery;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.planner.postgres.syntax.Write;
 import io.millrace.serve.table.ReadPoint;
-import io.millrace.sql.duck.Arguments;
 import io.millrace.sql.edit.ChangeBuilder;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.TableRules;
@@ -14,14 +15,14 @@ import io.millrace.sql.edit.TableView;
 import io.millrace.sql.edit.WritePlan;
 import io.millrace.sql.edit.WriteRows;
 import io.millrace.sql.edit.WriteSet;
+import io.millrace.sql.exec.Explain;
 import io.millrace.sql.exec.PlanCache;
 import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.table.GivenRows;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +88,7 @@ final class PreparedWrite implements Prepared {
             for (int i = parameters.nextClearBit(0); i < used.size(); i = parameters.nextClearBit(i + 1)) {
                 used.set(i, null);
             }
-            return planner.choose(Arguments.texts(used, types));
+            return planner.choose(QueryPlanner.texts(used, types));
         }
     }
 
@@ -103,7 +104,7 @@ final class PreparedWrite implements Prepared {
                     SqlState.NOT_SUPPORTED,
                     "a write inside WITH is not supported",
                     "Send the writes as separate statements between BEGIN and COMMIT.",
-                    nested.offset());
+                    nested.start());
         }
         this.session = session;
         this.writes = writes;
@@ -120,7 +121,12 @@ final class PreparedWrite implements Prepared {
 
     /** Empties one table, whatever refers to it. */
     static void truncate(Session session, Writes writes, String table) {
-        new PreparedWrite(session, writes, LockingQuery.words("delete from " + Token.name(table)), List.of(), true)
+        new PreparedWrite(
+                        session,
+                        writes,
+                        Statements.words("delete from public." + Token.identifier(table)),
+                        List.of(),
+                        true)
                 .run(List.of())
                 .close();
     }
@@ -128,7 +134,8 @@ final class PreparedWrite implements Prepared {
     /** Whether a statement is one, perhaps after WITH. */
     static boolean matches(List<Token> statement) {
         Tokens tokens = new Tokens(statement);
-        return nestedWrite(commonTables(tokens)) != null || tokens.peek().isOneOf(VERBS);
+        return nestedWrite(commonTables(tokens)) != null
+                || VERBS.contains(tokens.peek().text());
     }
 
     private static List<Token> commonTables(Tokens tokens) {
@@ -137,9 +144,9 @@ final class PreparedWrite implements Prepared {
 
     private static @Nullable Token nestedWrite(List<Token> with) {
         for (int i = 2; i < with.size(); i++) {
-            if (with.get(i).isOneOf(VERBS)
+            if (VERBS.contains(with.get(i).text())
                     && with.get(i - 1).is("(")
-                    && with.get(i - 2).isOneOf(Set.of("as", "materialized"))) {
+                    && with.get(i - 2).isAny("as", "materialized")) {
                 return with.get(i);
             }
         }
@@ -148,16 +155,12 @@ final class PreparedWrite implements Prepared {
 
     private static BitSet parametersOf(List<Token> query) {
         BitSet positions = new BitSet();
-        query.stream()
-                .filter(token -> token.kind() == Token.Kind.PARAMETER)
-                .forEach(token -> positions.set(token.parameter()));
+        query.stream().filter(Statements::isParameter).forEach(token -> positions.set(Statements.position(token)));
         return positions;
     }
 
     private ProjectEdits.EditableTable table() {
-        List<String> path = write.table().path();
-        boolean isPublic = path.size() > 1 && path.get(path.size() - 2).equals("public");
-        String name = isPublic ? path.getLast() : String.join(".", path);
+        String name = session.names().relation(write.table().path());
         Write.Insert insert = write.insert();
         Write.OnConflict onConflict = insert == null ? null : insert.onConflict();
         return onConflict != null && onConflict.updates()
@@ -253,22 +256,22 @@ final class PreparedWrite implements Prepared {
             this.arguments = arguments;
             now.parts().forEach(part -> choices.put(part, part.choose(arguments)));
             String own = table.descriptor().name();
-            List<Token> others = choices.values().stream()
+            List<String> others = choices.values().stream()
                     .flatMap(choice -> choice.tables().stream())
-                    .filter(name -> !name.text().equals(own) && !name.text().equals(WriteQuery.GIVEN))
+                    .filter(name -> !name.equals(own) && !name.equals(WriteQuery.GIVEN))
                     .toList();
             this.readsOthers = !others.isEmpty();
             ReadPoint ofTable = writes.read(table);
-            this.point = readsOthers ? session.read(concat(tokens, others)) : ofTable;
+            this.point = readsOthers ? session.read(concat(session.names().in(tokens), others)) : ofTable;
         }
 
         private Rows start(Part part, GivenRows given) {
             QueryPlanner.Choice choice = Objects.requireNonNull(choices.get(part));
             return part.planner.run(
                     choice,
-                    List.of(),
+                    Explain.NO,
                     QueryPlanner.columns(choice.plan(), types),
-                    readsOthers ? session.context(point) : session.contextOfOnly(point),
+                    readsOthers || choice.plan().readsCatalog() ? session.context(point) : session.contextOfOnly(point),
                     given);
         }
 

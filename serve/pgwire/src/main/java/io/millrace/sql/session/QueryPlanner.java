@@ -6,11 +6,13 @@ import io.millrace.base.CpuShares;
 import io.millrace.plan.type.Kind;
 import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.BoundRead;
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.QueryContext;
 import io.millrace.sql.exec.DirectPlan;
+import io.millrace.sql.exec.Explain;
 import io.millrace.sql.exec.Parameters;
 import io.millrace.sql.exec.PlanCache;
 import io.millrace.sql.exec.ReadEnvironment;
@@ -24,10 +26,10 @@ import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
+import io.millrace.sql.type.TextValues;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -46,7 +48,9 @@ final class QueryPlanner {
             new PlanCache.Fact<>("types of a generic plan");
 
     private final Session session;
-    private final List<Token> query;
+    /** See {@link SchemaNames#in}. */
+    private final List<String> names;
+
     private final QuerySyntax syntax;
     private final List<@Nullable SqlType> declared;
     private PlanCache.@Nullable Statement cached;
@@ -54,8 +58,8 @@ final class QueryPlanner {
     /** @param parameters none unless the plan is generic */
     record Choice(ReadPlan plan, List<@Nullable String> texts, List<@Nullable Object> parameters) {
         /** The names of those that it reads. */
-        List<Token> tables() {
-            return map(plan.tables(), table -> new Token(Token.Kind.QUOTED_NAME, table.name(), -1));
+        List<String> tables() {
+            return map(plan.tables(), TableDescriptor::name);
         }
     }
 
@@ -65,14 +69,14 @@ final class QueryPlanner {
      */
     QueryPlanner(Session session, List<Token> query, QuerySyntax syntax, List<@Nullable SqlType> declared) {
         this.session = session;
-        this.query = query;
+        this.names = session.names().in(query);
         this.syntax = syntax;
         this.declared = new ArrayList<>(declared);
     }
 
     /** What is known about the query under the present catalog and settings. */
     PlanCache.Statement cached() {
-        PlanCache.Scope scope = session.planScope(query);
+        PlanCache.Scope scope = session.planScope(names);
         if (cached == null || !cached.isValidIn(scope)) {
             cached = session.database()
                     .plans()
@@ -88,6 +92,16 @@ final class QueryPlanner {
      */
     ReadPlan describe() {
         return declared.isEmpty() ? choose(List.of()).plan : custom(Collections.nCopies(declared.size(), null));
+    }
+
+    /** The values of parameters in PostgreSQL's text format. */
+    static List<@Nullable String> texts(List<@Nullable Object> values, List<SqlType> types) {
+        List<@Nullable String> texts = new ArrayList<>();
+        for (int i = 0; i < types.size(); i++) {
+            Object value = values.get(i);
+            texts.add(value == null ? null : TextValues.ofParameter(value, types.get(i)));
+        }
+        return texts;
     }
 
     /** The generic plan if it can run directly, and otherwise a custom one. */
@@ -114,19 +128,15 @@ final class QueryPlanner {
         return new Choice(custom(texts), texts, List.of());
     }
 
-    /**
-     * Runs a plan directly if it touches few rows, and otherwise in DuckDB.
-     *
-     * @param explain the words before the query, if it is explained
-     */
-    Rows run(Choice choice, List<Token> explain, List<ResultColumn> columns, QueryContext ofSession, GivenRows given) {
+    /** Runs a plan directly if it touches few rows, and otherwise in DuckDB. */
+    Rows run(Choice choice, Explain explain, List<ResultColumn> columns, QueryContext ofSession, GivenRows given) {
         QueryContext context = ofSession.forViewsOf(choice.plan);
-        ReadEnvironment environment = context.environment(choice.parameters, query, session.functions(), given);
+        ReadEnvironment environment = context.environment(choice.parameters, names, session.functions(), given);
 
         DirectPlan direct = choice.plan.direct();
         if (direct != null && !session.settings().get(Settings.DIRECT_READS).equals("off")) {
-            Rows rows = explain.isEmpty() ? direct.run(environment, columns) : null;
-            List<String> lines = explain.isEmpty() ? null : direct.explain(environment, explain.size() > 1);
+            Rows rows = explain == Explain.NO ? direct.run(environment, columns) : null;
+            List<String> lines = explain == Explain.NO ? null : direct.explain(environment, explain == Explain.ANALYZE);
             if (rows != null) {
                 CpuShares.ofProcess().noteUrgent();
                 return rows;
@@ -135,7 +145,7 @@ final class QueryPlanner {
             }
         }
         return session.database()
-                .run(explain, direct == null ? choice.plan : custom(choice.texts), environment, columns, context);
+                .run(direct == null ? choice.plan : custom(choice.texts), explain, environment, columns, context);
     }
 
     /** The digits of a numeric parameter are not known when the query is described, so those of a result cannot be told. */
@@ -267,7 +277,7 @@ final class QueryPlanner {
 
     private Optional<TableMoment> served(String name) {
         return session.transaction().keepsMoment()
-                ? Optional.ofNullable(session.context(query).tables().get(name))
+                ? Optional.ofNullable(session.context(names).tables().get(name))
                 : session.tables().present(name);
     }
 
@@ -284,7 +294,7 @@ final class QueryPlanner {
     /** As the transaction sees them. */
     private Stream<TableDescriptor> servedTables() {
         return session.transaction().keepsMoment()
-                ? session.context(query).tables().values().stream().map(TableMoment::descriptor)
+                ? session.context(names).tables().values().stream().map(TableMoment::descriptor)
                 : session.tables().descriptors();
     }
 

@@ -1,13 +1,14 @@
 package io.millrace.sql.session;
 
 import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.sql.table.Rows;
-import io.millrace.sql.table.TableNames;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,12 +50,25 @@ final class SchemaNames {
                                         .anyMatch(relation -> relation.name().equalsIgnoreCase(name)));
     }
 
-    List<Token> inStatement(List<Token> statement) {
-        return isPlain() || statement.isEmpty() ? statement : TableNames.resolve(statement, this::resolve);
+    /** The same, with the written name for a relation that does not exist. */
+    String relation(List<String> written) {
+        boolean isPlain = written.size() == 1 && path().equals(SearchPath.DEFAULT);
+        return isPlain ? written.get(0) : resolve(written).orElse(String.join(".", written));
     }
 
-    private boolean isPlain() {
-        return schemas().isEmpty() && path().equals(SearchPath.DEFAULT);
+    /** All that could name a relation in a statement. It tells which tables to wait for before the statement is bound. */
+    List<String> in(List<Token> statement) {
+        Set<String> names = new LinkedHashSet<>();
+        for (Tokens tokens = new Tokens(statement); !tokens.isAtEnd(); ) {
+            List<String> schemas =
+                    tokens.peek(-1).is(".") ? List.of(tokens.peek(-2).value()) : path().schemas();
+            Token token = tokens.take();
+            if (token.isLabel()) {
+                schemas.forEach(schema -> names.add(
+                        token.value().contains(".") ? token.value() : SearchPath.qualified(schema, token.value())));
+            }
+        }
+        return List.copyOf(names);
     }
 
     /** A statement that a client keeps. As in PostgreSQL, it is prepared again when the search path has changed. */

@@ -1,7 +1,11 @@
 package io.millrace.sql.session;
 
 import io.millrace.access.Role;
+import io.millrace.optimizer.logical.Lists;
 import io.millrace.planner.ClientText;
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
@@ -9,7 +13,6 @@ import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
-import io.millrace.sql.duck.SessionCalls;
 import io.millrace.sql.edit.DdlTransaction;
 import io.millrace.sql.edit.Editor;
 import io.millrace.sql.edit.RowLocks;
@@ -24,10 +27,7 @@ import io.millrace.sql.table.TableRights;
 import io.millrace.sql.table.UncommittedTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.SqlType;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -159,13 +159,12 @@ public final class Session implements AutoCloseable {
         return writes != null && writes.editor().project().isStarting() ? failure.duringStart() : failure;
     }
 
-    /** Lets the queries of this thread call the session's functions, and see the other connections. */
+    /** Lets the session's queries see the other connections. */
     public void attach(Supplier<List<Activity>> all, BooleanSupplier isOperator) {
         functions.see(
                 all,
                 () -> isOperator.getAsBoolean()
                         && (settings().role() == null || rights.now().isOperator()));
-        SessionCalls.handleWith(functions);
     }
 
     SessionFunctions functions() {
@@ -205,14 +204,13 @@ public final class Session implements AutoCloseable {
         transaction.setImplicitBlock(statements.size() > 1);
         if (PreparedDdl.matches(statement)) {
             int end = index + 1 < statements.size()
-                    ? text.offsetByCodePoints(
-                            0, statements.get(index + 1).get(0).offset())
+                    ? statements.get(index + 1).get(0).start()
                     : text.length();
-            ddlText = text.substring(text.offsetByCodePoints(0, statement.get(0).offset()), end);
+            ddlText = text.substring(statement.get(0).start(), end);
         }
-        mayRollBack = statement.get(0).isOneOf(WRITING)
+        mayRollBack = WRITING.contains(statement.get(0).text())
                 && statements.subList(index + 1, statements.size()).stream()
-                        .anyMatch(later -> later.get(0).isOneOf(ROLLING_BACK));
+                        .anyMatch(later -> ROLLING_BACK.contains(later.get(0).text()));
         try {
             return prepare(statement, declared);
         } finally {
@@ -272,8 +270,15 @@ public final class Session implements AutoCloseable {
     /** @param declared the types of parameters, as far as the client has named them */
     public Prepared prepare(List<Token> statement, List<@Nullable SqlType> declared) {
         beginRequest();
-        Tokens tokens = new Tokens(statement);
-        Prepared prepared = switch (tokens.peek().sql()) {
+        try {
+            return read(new Tokens(statement), declared);
+        } catch (Refusal e) {
+            throw SqlFailure.ofSyntax(e);
+        }
+    }
+
+    private Prepared read(Tokens tokens, List<@Nullable SqlType> declared) {
+        Prepared prepared = switch (tokens.peek().text()) {
             case "begin",
                     "start",
                     "commit",
@@ -291,17 +296,11 @@ public final class Session implements AutoCloseable {
             case "fetch", "move" -> cursors.fetch(tokens);
             case "close" -> cursors.close(tokens);
             case "prepare", "execute", "deallocate" -> statements.read(tokens);
-            case "copy" -> copy(new Tokens(names.inStatement(tokens.until(Set.of()))));
-            default -> keptQuery(tokens.until(Set.of()), declared);
+            case "copy" -> CopySyntax.read(tokens, this, writes);
+            default -> keptQuery(tokens.rest(), declared);
         };
         tokens.expectEnd();
         return prepared;
-    }
-
-    private Prepared copy(Tokens tokens) {
-        Prepared copy = CopySyntax.read(tokens, this, writes);
-        tokens.expectEnd();
-        return copy;
     }
 
     /** A query that may run again under another search path. */
@@ -309,16 +308,15 @@ public final class Session implements AutoCloseable {
         return ddlText.isEmpty() ? names.following(() -> query(statement, declared)) : query(statement, declared);
     }
 
-    Prepared query(List<Token> written, List<@Nullable SqlType> declared) {
-        List<Token> statement = names.inStatement(written);
-        awaitDefinitions(statement);
+    Prepared query(List<Token> statement, List<@Nullable SqlType> declared) {
+        awaitDefinitions(names.in(statement));
         Tokens tokens = new Tokens(statement);
         String verb = tokens.peek().text().toUpperCase(Locale.ROOT);
         Editor editor = writes == null ? null : writes.editor();
         int locking = ddlText.isEmpty() && !tokens.peek().is("explain") ? LockingQuery.clauseIn(statement) : -1;
-        if (tokens.peek().isOneOf(TableCommands.VERBS)) {
-            return new TableCommands(this, writes(verb), written).read();
-        } else if (writes != null && tokens.take("refresh", "materialized", "view")) {
+        if (TableCommands.VERBS.contains(tokens.peek().text())) {
+            return new TableCommands(this, writes(verb), statement).read();
+        } else if (writes != null && tokens.accept("refresh", "materialized", "view")) {
             return new TableCommands(this, writes, tokens.rest()).refresh();
         } else if (locking >= 0) {
             return LockingSubquery.opening(statement, locking) < 0
@@ -326,29 +324,29 @@ public final class Session implements AutoCloseable {
                     : new LockingSubquery(this, statement, locking, declared);
         } else if (PreparedWrite.matches(statement)) {
             return new PreparedWrite(this, writes(verb.equals("WITH") ? "a write" : verb), statement, declared);
-        } else if (tokens.takeAny("select", "with", "values", "table", "from", "(", "explain")) {
+        } else if (tokens.acceptAny("select", "with", "values", "table", "(", "explain")) {
             return new PreparedQuery(this, statement, declared);
-        } else if (tokens.take("subscribe")) {
+        } else if (tokens.accept("subscribe")) {
             return new PreparedSubscription(this, statement, declared);
         } else if (writes != null && ClientText.isAboutPrivileges(ddlText)) {
             return new PreparedGrant(this, writes, statement, ddlText);
         } else if (writes != null && !ddlText.isEmpty()) {
             return new PreparedDdl(this, writes, statement, ddlText);
 
-        } else if (editor != null && tokens.peek().isOneOf(WRITING)) {
+        } else if (editor != null && WRITING.contains(tokens.peek().text())) {
             throw new SqlFailure(
                     SqlState.READ_ONLY,
                     "cannot execute " + verb + ": the project's files define its tables",
                     "Clients can define tables, views, materialized views, functions, schemas, types and sequences.");
-        } else if (tokens.peek().isOneOf(WRITING)) {
+        } else if (WRITING.contains(tokens.peek().text())) {
             throw SqlFailure.readOnly(verb);
-        } else if (tokens.peek().isOneOf(FOREIGN)) {
+        } else if (FOREIGN.contains(tokens.peek().text())) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED,
                     verb + " is not supported",
                     "SELECT reads served tables, and SUBSCRIBE follows their changes.");
         }
-        throw tokens.unexpected();
+        throw tokens.unexpected("a statement");
     }
 
     public Rows run(Prepared statement, List<@Nullable Object> arguments) {
@@ -411,15 +409,15 @@ public final class Session implements AutoCloseable {
     }
 
     /** Waits for a transaction that is putting its DDL on the tables of a statement into effect. */
-    private void awaitDefinitions(List<Token> statement) {
-        if (tables.awaitShown(statement)) {
+    private void awaitDefinitions(List<String> named) {
+        if (tables.awaitShown(named)) {
             relations = null;
         }
     }
 
     /** Chooses what a query reads. Called once each time that it runs. */
-    ReadPoint read(List<Token> statement) {
-        List<Token> query = withInputs(statement);
+    ReadPoint read(List<String> named) {
+        List<String> query = withInputs(named);
         ReadPoint point = transaction.keepsMoment()
                 ? pointOfTransaction(query)
                 : tables.read(query, settings().readsYourWrites());
@@ -433,24 +431,15 @@ public final class Session implements AutoCloseable {
     }
 
     /** With the names of the tables behind its plain views. A serializable transaction also depends on those behind materialized ones. */
-    private List<Token> withInputs(List<Token> statement) {
-        List<Token> all = new ArrayList<>(statement);
-        relations()
-                .inputsOf(
-                        statement.stream()
-                                .filter(Token::isName)
-                                .map(Token::text)
-                                .toList(),
-                        transaction.isSerializable())
-                .forEach(name -> all.add(new Token(Token.Kind.QUOTED_NAME, name, -1)));
-        return all;
+    private List<String> withInputs(List<String> named) {
+        return Lists.concat(named, relations().inputsOf(named, transaction.isSerializable()));
     }
 
-    private ReadPoint pointOfTransaction(List<Token> query) {
+    private ReadPoint pointOfTransaction(List<String> query) {
         return tables.read(hold(() -> query), query);
     }
 
-    private HeldPoint hold(Supplier<List<Token>> firstQuery) {
+    private HeldPoint hold(Supplier<List<String>> firstQuery) {
         return transaction.point(() -> {
             heldRevision = tables.revision();
             ownRevision = OWN_REVISIONS.decrementAndGet();
@@ -459,7 +448,7 @@ public final class Session implements AutoCloseable {
     }
 
     /** What the plans of a query depend on. A transaction whose tables are no longer the present ones has plans of its own. */
-    PlanCache.Scope planScope(List<Token> query) {
+    PlanCache.Scope planScope(List<String> query) {
         awaitDefinitions(query);
         long revision = tables.revision();
         if (transaction.keepsMoment()) {
@@ -515,7 +504,7 @@ public final class Session implements AutoCloseable {
     }
 
     /** For a query that is only described. */
-    QueryContext context(List<Token> query) {
+    QueryContext context(List<String> query) {
         return context(
                 transaction.keepsMoment()
                         ? pointOfTransaction(withInputs(query)).moments()

@@ -1,6 +1,9 @@
 package io.millrace.sql.session;
 
 import io.millrace.access.Role;
+import io.millrace.planner.postgres.lexer.Refusal;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.edit.Sequences;
@@ -8,13 +11,12 @@ import io.millrace.sql.table.SessionCaller;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.TextValues;
 import io.millrace.sql.type.TimeUuids;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,13 +161,21 @@ final class SessionFunctions implements RowExpression.Environment, SessionCaller
     }
 
     private static List<String> path(String text) {
-        Tokens tokens = new Tokens(Statements.of(text).stream().findFirst().orElse(List.of()));
-        return tokens.path();
+        try {
+            Tokens tokens = new Tokens(Statements.words(text));
+            List<String> path = new ArrayList<>();
+            do {
+                path.add(tokens.label());
+            } while (tokens.accept("."));
+            return path;
+        } catch (Refusal e) {
+            throw SqlFailure.ofSyntax(e);
+        }
     }
 
     private static String qualified(String name) {
         return Stream.of((name.contains(".") ? name : "public." + name).split("\\.", 2))
-                .map(part -> part.matches("[a-z_][a-z0-9_]*") ? part : Token.name(part))
+                .map(part -> part.matches("[a-z_][a-z0-9_]*") ? part : Token.identifier(part))
                 .collect(Collectors.joining("."));
     }
 

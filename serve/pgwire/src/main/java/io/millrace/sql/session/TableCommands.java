@@ -1,11 +1,11 @@
 package io.millrace.sql.session;
 
 import io.millrace.base.privileges.Privilege;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,19 +30,18 @@ final class TableCommands {
     }
 
     Prepared read() {
-        Token verb = in.next();
+        Token verb = in.take();
         if (verb.is("vacuum") || verb.is("analyze")) {
             return Prepared.doing(
                     verb.text().toUpperCase(Locale.ROOT),
                     () -> {}); // tables compact themselves, and have no statistics
         }
-        in.take("table");
+        in.accept("table");
         List<String> tables = new ArrayList<>();
         do {
-            in.take("only");
-            List<String> path = in.path();
-            tables.add(session.names().resolve(path).orElse(String.join(".", path)));
-        } while (in.take(","));
+            in.accept("only");
+            tables.add(session.names().relation(in.path()));
+        } while (in.accept(","));
         Prepared command = verb.is("lock") ? lock(tables) : truncate(tables);
         in.expectEnd();
         return command;
@@ -50,28 +49,25 @@ final class TableCommands {
 
     /** Reads from the name on. The view is always maintained, so this only waits until it includes what has been committed. */
     Prepared refresh() {
-        in.take("concurrently");
+        in.accept("concurrently");
         List<String> path = in.path();
-        in.take("with", "data");
+        in.accept("with", "data");
         in.expectEnd();
         return Prepared.doing("REFRESH MATERIALIZED VIEW", () -> {
-            String name = session.names().resolve(path).orElse(String.join(".", path));
-            if (session.tables()
-                    .read(List.of(new Token(Token.Kind.QUOTED_NAME, name, -1)), true)
-                    .moments()
-                    .isEmpty()) {
+            String name = session.names().relation(path);
+            if (session.tables().read(List.of(name), true).moments().isEmpty()) {
                 throw SqlTables.unknown(name, List.of(), -1);
             }
         });
     }
 
     private Prepared lock(List<String> tables) {
-        boolean hasMode = in.take("in");
+        boolean hasMode = in.accept("in");
         boolean isShared = hasMode && takeMode(SHARED_MODES);
         if (hasMode && !isShared && !takeMode(EXCLUSIVE_MODES)) {
-            throw in.unexpected();
+            throw in.unexpected("a lock mode");
         }
-        boolean waits = !in.take("nowait");
+        boolean waits = !in.accept("nowait");
         return Prepared.doing("LOCK TABLE", () -> {
             session.transaction().requireBlock("LOCK TABLE");
             for (String table : isShared ? List.<String>of() : tables) {
@@ -81,12 +77,12 @@ final class TableCommands {
     }
 
     private boolean takeMode(List<String> modes) {
-        return modes.stream().anyMatch(mode -> in.take((mode + " mode").split(" ")));
+        return modes.stream().anyMatch(mode -> in.accept((mode + " mode").split(" ")));
     }
 
     private Prepared truncate(List<String> named) {
-        boolean restarts = !in.take("continue", "identity") && in.take("restart", "identity");
-        boolean cascades = !in.take("restrict") && in.take("cascade");
+        boolean restarts = !in.accept("continue", "identity") && in.accept("restart", "identity");
+        boolean cascades = !in.accept("restrict") && in.accept("cascade");
         return Prepared.doing("TRUNCATE TABLE", () -> {
             List<String> tables = new ArrayList<>();
             named.forEach(name -> tables.add(writes.table("TRUNCATE", name, Privilege.TRUNCATE)

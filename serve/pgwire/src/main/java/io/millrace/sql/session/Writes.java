@@ -19,7 +19,6 @@ import io.millrace.sql.edit.WriteSet;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +132,7 @@ final class Writes implements ForeignKeys.Tables {
         String name = table.descriptor().name();
         TableMoment present = table.present();
         return session.transaction().keepsMoment()
-                ? session.read(List.of(new Token(Token.Kind.QUOTED_NAME, name, -1)))
+                ? session.read(List.of(name))
                 : new ReadPoint(Map.of(name, present), List.of());
     }
 

@@ -10,8 +10,6 @@ import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -19,9 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Finds served tables by the names in statements. For one session. */
+/** Finds served tables by the names that a statement may mean. For one session. */
 public final class SqlTables {
     private final ServedTables served;
     private final TableRights rights;
@@ -34,36 +31,23 @@ public final class SqlTables {
         this.served = served;
     }
 
-    /** Reads the name of a table; null if it is none. */
-    @Nullable
-    SqlTable read(Tokens tokens) {
-        if (tokens.peek().text().equals("public") && tokens.peek(1).is(".")) {
-            tokens.next();
-            tokens.next();
-        }
-        if (!tokens.peek().isName()) {
-            return null;
-        }
-        Token name = tokens.next();
-        if (uncommitted.get().hidden().stream().anyMatch(name.text()::equalsIgnoreCase)) {
+    /** The table of a subscription. */
+    SqlTable find(String name, int offset) {
+        if (uncommitted.get().hidden().stream().anyMatch(name::equalsIgnoreCase)) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED,
-                    "cannot subscribe to \"" + name.text() + "\" in the transaction that has changed its definition",
+                    "cannot subscribe to \"" + name + "\" in the transaction that has changed its definition",
                     "Commit that first.");
         }
         known.values().removeIf(table -> table.served().hasEnded());
-        return served.find(name.text())
+        return served.find(name)
                 .or(() -> named(List.of(name)).stream().findFirst())
                 .map(table -> known.computeIfAbsent(table.descriptor().name(), first -> new SqlTable(table, rights)))
-                .orElse(null);
+                .orElseThrow(() -> unknown(name, served.names(), offset));
     }
 
     List<String> staleness(ServedTable table) {
         return served.staleness(table);
-    }
-
-    SqlFailure unknown(Token name) {
-        return unknown(name.text(), served.names(), name.offset());
     }
 
     public static SqlFailure unknown(String name, Collection<String> names, int offset) {
@@ -78,7 +62,7 @@ public final class SqlTables {
     /**
      * The moments of the tables that a statement names, once they are loaded.
      */
-    public ReadPoint read(List<Token> statement, boolean includeAcknowledged) {
+    public ReadPoint read(List<String> statement, boolean includeAcknowledged) {
         return uncommitted
                 .get()
                 .over(
@@ -87,22 +71,22 @@ public final class SqlTables {
     }
 
     /** The point of a transaction that begins with this statement. */
-    public HeldPoint hold(List<Token> statement, boolean includeAcknowledged) {
+    public HeldPoint hold(List<String> statement, boolean includeAcknowledged) {
         return available(() -> served.hold(loaded(statement), includeAcknowledged));
     }
 
-    public ReadPoint read(HeldPoint point, List<Token> statement) {
+    public ReadPoint read(HeldPoint point, List<String> statement) {
         return uncommitted.get().over(available(() -> served.read(point, named(statement))), name -> true);
     }
 
     /** See {@link ServedTables#awaitShown}. */
-    public boolean awaitShown(List<Token> statement) {
+    public boolean awaitShown(List<String> statement) {
         return served.awaitShown(name -> isNamed(name, statement));
     }
 
-    private List<ServedTable> loaded(List<Token> statement) {
+    private List<ServedTable> loaded(List<String> statement) {
         var unused = awaitShown(statement);
-        boolean asksForEpoch = statement.stream().anyMatch(token -> token.is("millrace_epoch"));
+        boolean asksForEpoch = statement.contains("millrace_epoch");
         SqlTable.awaitLoaded(asksForEpoch ? served.all() : named(statement));
         // A table may have been replaced during the wait.
         return named(statement);
@@ -117,7 +101,7 @@ public final class SqlTables {
     }
 
     /** All tables as they are now, once those that a statement names are loaded. It serves to describe the statement. */
-    public Map<String, TableMoment> present(List<Token> statement) {
+    public Map<String, TableMoment> present(List<String> statement) {
         SqlTable.awaitLoaded(named(statement));
         return uncommitted.get().over(served.moment(served.all()));
     }
@@ -141,16 +125,16 @@ public final class SqlTables {
         return uncommitted.get().over(all);
     }
 
-    private List<ServedTable> named(List<Token> statement) {
+    private List<ServedTable> named(List<String> statement) {
         List<ServedTable> tables = served.all();
         tables.removeIf(table -> !isNamed(table.descriptor().name(), statement));
         tables.removeIf(uncommitted.get()::hides);
         return tables;
     }
 
-    public static boolean isNamed(String table, List<Token> statement) {
-        for (Token token : statement) {
-            if (token.text().equalsIgnoreCase(table) && token.isName()) {
+    public static boolean isNamed(String table, List<String> statement) {
+        for (String name : statement) {
+            if (name.equalsIgnoreCase(table)) {
                 return true;
             }
         }

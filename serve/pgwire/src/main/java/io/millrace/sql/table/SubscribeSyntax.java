@@ -1,5 +1,16 @@
 package io.millrace.sql.table;
 
+import static io.millrace.optimizer.logical.Lists.concat;
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.range;
+
+import io.millrace.planner.postgres.lexer.Span;
+import io.millrace.planner.postgres.lexer.Token;
+import io.millrace.planner.postgres.syntax.Clause;
+import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.Source;
+import io.millrace.planner.postgres.syntax.Tokens;
 import io.millrace.serve.table.ChangeFilter;
 import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.RowFilter;
@@ -7,8 +18,7 @@ import io.millrace.serve.table.RowFilter.Comparison;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.ResultColumn;
@@ -20,8 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +46,8 @@ public final class SubscribeSyntax {
             Comparison.EQ,
             "<>",
             Comparison.NE,
-            "!=",
-            Comparison.NE,
+            "in",
+            Comparison.IN,
             "<",
             Comparison.LT,
             "<=",
@@ -52,47 +62,51 @@ public final class SubscribeSyntax {
     private final List<Condition> conditions = new ArrayList<>();
     private boolean hasSnapshot = true;
 
-    private record Condition(int column, Comparison comparison, List<Token> values) {}
+    /** @param values literals or parameters */
+    private record Condition(int column, Comparison comparison, List<Expr> values) {}
 
-    public SubscribeSyntax(List<Token> statement, SqlTables tables) {
+    /** @param names gives the project's name for a written one */
+    public SubscribeSyntax(List<Token> statement, SqlTables tables, Function<List<String>, String> names) {
         Tokens tokens = new Tokens(statement);
         tokens.expect("subscribe");
-        tokens.take("to");
-        Tokens query = new Tokens(tokens.isAtBracket() ? tokens.inBrackets() : tokens.until(Set.of("with")));
-        Tokens items = new Tokens(query.take("select") ? query.until(Set.of("from")) : List.of());
-        if ((!items.isAtEnd() && !query.take("from")) || !query.peek().isName()) {
-            throw unsupported(query);
+        var unused = tokens.accept("to");
+        List<Token> written = tokens.is("(") ? tokens.inBrackets() : tokens.until(Set.of("with"));
+        Query query = new Clause(
+                        new Tokens(written).is("select") ? written : concat(Statements.words("select * from"), written))
+                .query();
+        if (!(query instanceof Query.Select select
+                && isPlain(select)
+                && select.from().get(0) instanceof Source.Table source)) {
+            throw unsupported(query.at());
         }
-        SqlTable found = tables.read(query);
-        if (found == null) {
-            throw tables.unknown(query.peek(-1));
+        table = tables.find(names.apply(source.path()), source.at().start());
+        readColumns(select.items());
+        if (select.where() != null) {
+            read(select.where());
         }
-        table = found;
-        readColumns(items);
-        if (query.take("where")) {
-            readConditions(query);
-        }
-        if (!query.isAtEnd()) {
-            throw unsupported(query);
-        }
-        if (tokens.take("with", "(", "snapshot")) {
-            tokens.take("=");
-            hasSnapshot = tokens.peek().is(")") || TextValues.bool(tokens.next().text());
+        if (tokens.accept("with", "(", "snapshot")) {
+            unused = tokens.accept("=");
+            hasSnapshot = tokens.is(")") || TextValues.bool(tokens.take().value());
             tokens.expect(")");
         }
         tokens.expectEnd();
     }
 
-    private void readColumns(Tokens items) {
-        if (items.isAtEnd() || items.take("*")) {
-            IntStream.range(0, table.columns().size()).forEach(selected::add);
-        } else {
-            do {
-                selected.add(column(items));
-            } while (items.take(","));
-        }
-        if (!items.isAtEnd()) {
-            throw unsupported(items);
+    private static boolean isPlain(Query.Select select) {
+        return select.from().size() == 1
+                && !select.isDistinct()
+                && select.distinctOn().isEmpty()
+                && select.groupingSets().isEmpty()
+                && select.having() == null;
+    }
+
+    private void readColumns(List<Query.Item> items) {
+        for (Query.Item item : items) {
+            if (item.alias() != null) {
+                throw unsupported(item.value().at());
+            }
+            selected.addAll(
+                    item.value() instanceof Expr.Star ? range(table.columns().size()) : List.of(column(item.value())));
         }
         for (String key : descriptor().visibleKey()) {
             if (selected.stream()
@@ -105,115 +119,82 @@ public final class SubscribeSyntax {
         }
     }
 
-    private int column(Tokens tokens) {
-        if (!tokens.peek().isName() || tokens.peek(1).is("(")) {
-            throw unsupported(tokens);
+    private int column(Expr value) {
+        if (!(value instanceof Expr.Name name) || position(name) >= 0) {
+            throw unsupported(value.at());
         }
-        if (tokens.peek().text().equalsIgnoreCase(descriptor().name())
-                && tokens.peek(1).is(".")) {
-            tokens.next();
-            tokens.next();
-        }
-        Token name = tokens.next();
-        int column = table.indexOf(name.text());
+        int column = table.indexOf(name.parts().getLast());
         if (column < 0) {
             throw new SqlFailure(
                     SqlState.UNKNOWN_COLUMN,
-                    "column \"" + name.text() + "\" of relation \""
+                    "column \"" + name.parts().getLast() + "\" of relation \""
                             + descriptor().name() + "\" does not exist",
                     null,
-                    name.offset());
+                    name.at().start());
         }
         return column;
     }
 
-    private void readConditions(Tokens tokens) {
-        do {
-            if (tokens.peek().is("(")) {
-                Tokens inner = new Tokens(tokens.inBrackets());
-                readConditions(inner);
-                if (!inner.isAtEnd()) {
-                    throw unsupported(inner);
-                }
-            } else {
-                readCondition(tokens);
-            }
-        } while (tokens.take("and"));
-    }
-
-    private void readCondition(Tokens tokens) {
-        boolean isNegated = tokens.take("not");
-        int column = column(tokens);
+    private void read(Expr condition) {
+        String symbol = condition instanceof Expr.Operator operator ? operator.symbol() : "";
+        List<Expr> operands = symbol.isEmpty() ? List.of(condition) : condition.children();
+        if (symbol.equals("and")) {
+            operands.forEach(this::read);
+            return;
+        }
+        int column = column(operands.isEmpty() ? condition : operands.get(0));
         SqlType type = table.columns().get(column).type();
-        if (type.base() == BaseType.BOOL && (tokens.isAtEnd() || tokens.peek().is("and"))) {
-            conditions.add(new Condition(column, Comparison.EQ, List.of(word(!isNegated))));
-        } else if (isNegated) {
-            throw unsupported(tokens);
-        } else if (tokens.take("is", "null") || tokens.take("is", "not", "null")) {
+        Comparison comparison = OPERATORS.get(symbol);
+        boolean isOrdered = comparison != Comparison.EQ && comparison != Comparison.NE && comparison != Comparison.IN;
+        if (type.equals(BaseType.BOOL.single()) && (symbol.isEmpty() || symbol.equals("not"))) {
+            conditions.add(new Condition(column, Comparison.EQ, truth(symbol.isEmpty(), condition)));
+        } else if (symbol.equals("is null") || symbol.equals("is not null")) {
+            conditions.add(new Condition(column, Comparison.NULL, truth(symbol.equals("is null"), condition)));
+        } else if (comparison == null
+                || type.isArray()
+                || type.base() == BaseType.JSON
+                || (isOrdered && type.base() == BaseType.BYTEA)) {
+            throw unsupported(condition.at());
+        } else {
             conditions.add(new Condition(
-                    column, Comparison.NULL, List.of(word(tokens.peek(-2).is("is")))));
-        } else if (type.isArray() || type.base() == BaseType.JSON) {
-            throw unsupported(tokens);
-        } else if (tokens.take("between")) {
-            conditions.add(new Condition(column, Comparison.GTE, List.of(constant(tokens))));
-            tokens.expect("and");
-            conditions.add(new Condition(column, Comparison.LTE, List.of(constant(tokens))));
-        } else if (tokens.take("in")) {
-            Tokens list = new Tokens(tokens.inBrackets());
-            List<Token> values = new ArrayList<>();
-            do {
-                values.add(constant(list));
-            } while (list.take(","));
-            list.expectEnd();
-            conditions.add(new Condition(column, Comparison.IN, values));
-        } else if (tokens.peek()
-                .isOneOf(type.base() == BaseType.BYTEA ? Set.of("=", "<>", "!=") : OPERATORS.keySet())) {
-            conditions.add(new Condition(column, OPERATORS.get(tokens.next().text()), List.of(constant(tokens))));
-        } else {
-            throw unsupported(tokens);
+                    column, comparison, map(operands.subList(1, operands.size()), SubscribeSyntax::constant)));
         }
     }
 
-    private static Token word(boolean value) {
-        return new Token(Token.Kind.WORD, String.valueOf(value), -1);
+    private static List<Expr> truth(boolean value, Expr place) {
+        return List.of(new Expr.Literal(place.at(), String.valueOf(value), false));
     }
 
-    /** Drivers that fill in parameters themselves add parentheses and the name of the type. */
-    private static Token constant(Tokens tokens) {
-        Token value;
-        if (tokens.peek().is("(")) {
-            Tokens inner = new Tokens(tokens.inBrackets());
-            value = constant(inner);
-            if (!inner.isAtEnd()) {
-                throw unsupported(inner);
-            }
-        } else if (tokens.peek(1).kind() == Token.Kind.NUMBER && tokens.take("-")) {
-            value = new Token(
-                    Token.Kind.NUMBER,
-                    "-" + tokens.next().text(),
-                    tokens.peek(-1).offset());
-        } else {
-            tokens.takeAny("date", "time", "timestamp", "timestamptz");
-            Token.Kind kind = tokens.peek().kind();
-            if (!Set.of(Token.Kind.STRING, Token.Kind.NUMBER, Token.Kind.PARAMETER)
-                            .contains(kind)
-                    && !tokens.peek().isOneOf(Set.of("true", "false"))) {
-                throw unsupported(tokens);
-            }
-            value = tokens.next();
-        }
-        if (value.kind() != Token.Kind.NUMBER && tokens.take("::")) {
-            tokens.name();
+    /** Drivers that fill in parameters themselves add the name of the type. A cast could round a number. */
+    private static Expr constant(Expr written) {
+        Expr value = written instanceof Expr.Cast cast && !isNumber(cast.value()) ? cast.value() : written;
+        if (value instanceof Expr.Literal literal
+                ? !literal.isString() && literal.text().equals("null")
+                : position(value) < 0) {
+            throw unsupported(value.at());
         }
         return value;
     }
 
-    private static SqlFailure unsupported(Tokens at) {
+    private static boolean isNumber(Expr value) {
+        return value instanceof Expr.Literal literal
+                && !literal.isString()
+                && !Character.isLetter(literal.text().charAt(0));
+    }
+
+    /** That of a parameter; -1 for anything else. */
+    private static int position(Expr value) {
+        return value instanceof Expr.Name name && name.parts().get(0).matches("\\$[1-9]\\d{0,4}")
+                ? Integer.parseInt(name.parts().get(0).substring(1)) - 1
+                : -1;
+    }
+
+    private static SqlFailure unsupported(Span at) {
         return new SqlFailure(
                 SqlState.NOT_SUPPORTED,
                 "SUBSCRIBE takes columns of one served table, and conditions that compare them with constants and are joined by AND",
                 "To follow another query, create a materialized view of it.",
-                at.peek().offset());
+                at.start());
     }
 
     SqlTable table() {
@@ -247,13 +228,13 @@ public final class SubscribeSyntax {
     public List<SqlType> parameterTypes(List<@Nullable SqlType> declared) {
         List<@Nullable SqlType> types = new ArrayList<>(declared);
         for (Condition condition : conditions) {
-            for (Token value : condition.values()) {
-                while (value.kind() == Token.Kind.PARAMETER && types.size() <= value.parameter()) {
+            for (Expr value : condition.values()) {
+                while (types.size() <= position(value)) {
                     types.add(null);
                 }
-                if (value.kind() == Token.Kind.PARAMETER && types.get(value.parameter()) == null) {
+                if (position(value) >= 0 && types.get(position(value)) == null) {
                     types.set(
-                            value.parameter(),
+                            position(value),
                             table.columns()
                                     .get(condition.column())
                                     .type()
@@ -274,26 +255,26 @@ public final class SubscribeSyntax {
                     ? BaseType.BOOL
                     : table.columns().get(condition.column()).type().base();
             List<String> texts = new ArrayList<>();
-            for (Token value : condition.values()) {
-                String text = value.text();
-                if (value.kind() == Token.Kind.PARAMETER) {
-                    Object argument = arguments.get(value.parameter());
+            for (Expr value : condition.values()) {
+                String text = value instanceof Expr.Literal literal ? literal.text() : "";
+                if (position(value) >= 0) {
+                    Object argument = arguments.get(position(value));
                     if (argument == null) {
                         throw new SqlFailure(
                                 SqlState.DATA,
                                 "a parameter of SUBSCRIBE is NULL, which equals nothing",
                                 "Write IS NULL.");
                     }
-                    text = TextValues.write(argument, types.get(value.parameter()), zone);
+                    text = TextValues.write(argument, types.get(position(value)), zone);
                 }
-                boolean isNumber = value.kind() == Token.Kind.NUMBER && type.isWholeNumber();
+                boolean isNumber = isNumber(value) && type.isWholeNumber();
                 texts.add(JsonValues.text(TextValues.read(text, (isNumber ? BaseType.NUMERIC : type).single(), zone)));
             }
             filters.add(new RowFilter(
                     descriptor().columns().get(condition.column()),
                     condition.comparison(),
                     condition.comparison() == Comparison.IN
-                            ? texts.stream().map(Token::name).collect(Collectors.joining(","))
+                            ? texts.stream().map(Token::identifier).collect(Collectors.joining(","))
                             : texts.get(0)));
         }
         return new ChangeFilter(table.served(), visible.and(filters), List.of());

@@ -1,5 +1,6 @@
 package io.millrace.sql.text;
 
+import io.millrace.planner.postgres.lexer.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** An error as a client sees it. */
@@ -24,6 +25,14 @@ public final class SqlFailure extends RuntimeException {
         this.offset = offset;
     }
 
+    public static SqlFailure ofSyntax(Refusal error) {
+        return new SqlFailure(
+                SqlState.SYNTAX,
+                String.valueOf(error.getMessage()),
+                error.hint(),
+                error.at().start());
+    }
+
     public static SqlFailure readOnly(String statement) {
         return new SqlFailure(
                 SqlState.READ_ONLY,
@@ -40,6 +49,13 @@ public final class SqlFailure extends RuntimeException {
                         "Try again when GET /ready returns 200.",
                         offset)
                 : this;
+    }
+
+    /** The same with its place counted in the code points of a text, as the protocol has it. */
+    public SqlFailure inCodePointsOf(String text) {
+        return offset <= 0 || offset > text.length()
+                ? this
+                : new SqlFailure(state, String.valueOf(getMessage()), hint, text.codePointCount(0, offset));
     }
 
     public SqlState state() {

@@ -2,24 +2,17 @@ package io.millrace.sql.text;
 
 import io.millrace.planner.postgres.lexer.Lexer;
 import io.millrace.planner.postgres.lexer.Refusal;
-import io.millrace.sql.text.Token.Kind;
+import io.millrace.planner.postgres.lexer.Token;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Splits a client's message into statements. It decodes the tokens of the views' lexer, and checks their brackets and parameters. */
+/** Splits a client's message into statements, and checks their brackets and parameters. */
 public final class Statements {
     private static final int MAX_DEPTH = 100;
     private static final int MAX_PARAMETERS = 65_535;
-
-    private final String text;
-    private final @Nullable ParameterNames names;
-    private final List<List<Token>> statements = new ArrayList<>();
-    private List<Token> tokens = new ArrayList<>();
-    private int depth;
-
-    /** Where the present token begins, as clients count: in code points. */
-    private int offset;
+    private static final Pattern NUMBERED = Pattern.compile("\\$[1-9]\\d{0,4}");
 
     /** Numbers the parameters of a statement that writes them as {@code $name}. */
     public interface ParameterNames {
@@ -31,10 +24,7 @@ public final class Statements {
         int number(String name, int offset);
     }
 
-    private Statements(String text, @Nullable ParameterNames names) {
-        this.names = names;
-        this.text = text;
-    }
+    private Statements() {}
 
     /** The tokens of each statement that has any. Brackets are balanced. */
     public static List<List<Token>> of(String text) {
@@ -43,100 +33,77 @@ public final class Statements {
 
     /** @param names null if parameters are numbered, as in {@code $1} */
     public static List<List<Token>> of(String text, @Nullable ParameterNames names) {
-
-        Statements splitter = new Statements(text, names);
         try {
-            splitter.read();
+            return split(Lexer.message(text), names);
         } catch (Refusal e) {
-            throw new SqlFailure(
-                    SqlState.SYNTAX, String.valueOf(e.getMessage()), e.hint(), text.codePointCount(0, e.at().start()));
+            throw SqlFailure.ofSyntax(e);
         }
-        return splitter.statements;
     }
 
-    private void read() {
-        int counted = 0;
-        for (var token : Lexer.message(text)) {
-            offset += text.codePointCount(counted, token.start());
-            counted = token.start();
-            switch (token.kind()) {
-                case STRING -> add(Kind.STRING, token.value());
-                case QUOTED_IDENTIFIER -> add(Kind.QUOTED_NAME, token.value());
-                case SYMBOL -> symbol(token.text());
-                case WORD -> {
-                    if (token.text().startsWith("$")) {
-                        parameter(token.text().substring(1));
-                    } else if (token.isNumber() && token.text().charAt(0) <= '9') {
-                        add(Kind.NUMBER, token.text());
-                    } else {
-                        word(token.text(), token.start());
-                    }
-                }
+    private static List<List<Token>> split(List<Token> message, @Nullable ParameterNames names) {
+        List<List<Token>> statements = new ArrayList<>();
+        List<Token> tokens = new ArrayList<>();
+        int depth = 0;
+        for (Token token : message) {
+            depth += token.is("(") || token.is("[") ? 1 : token.is(")") || token.is("]") ? -1 : 0;
+            if (depth < 0 || token.is("$") || (depth > 0 && token.is(";"))) {
+                throw token.at().error("syntax error at or near \"" + token.text() + "\"", null);
+            } else if (depth > MAX_DEPTH) {
+                throw new SqlFailure(
+                        SqlState.LIMIT_EXCEEDED,
+                        "brackets are nested more than " + MAX_DEPTH + " deep",
+                        null,
+                        token.start());
+            } else if (token.value().indexOf(0) >= 0) {
+                throw token.at().error("a statement cannot have the character 0x00", null);
+            } else if (!token.is(";")) {
+                tokens.add(isParameter(token) ? numbered(token, names) : token);
+            } else if (!tokens.isEmpty()) {
+                statements.add(tokens);
+                tokens = new ArrayList<>();
             }
         }
-        offset += text.codePointCount(counted, text.length());
-        endStatement();
+        if (depth > 0) {
+            throw message.getLast().at().error("syntax error: a closing bracket is missing", null);
+        } else if (!tokens.isEmpty()) {
+            statements.add(tokens);
+        }
+        return statements;
     }
 
-    private void parameter(String name) {
-        boolean isNumber = Character.isDigit(name.charAt(0));
-        if (names != null && isNumber) {
+    private static Token numbered(Token parameter, @Nullable ParameterNames names) {
+        String problem = "there is no parameter " + parameter.text();
+        if (names == null) {
+            if (!NUMBERED.matcher(parameter.text()).matches() || position(parameter) >= MAX_PARAMETERS) {
+                throw parameter.at().error(problem, null);
+            }
+            return parameter;
+        } else if (Character.isDigit(parameter.text().charAt(1))) {
             throw new SqlFailure(
                     SqlState.UNKNOWN_PARAMETER,
-                    "there is no parameter $" + name,
+                    problem,
                     "Over HTTP, parameters have names, such as $country.",
-                    offset);
-        } else if (names == null
-                && (!isNumber
-                        || name.length() > 9
-                        || Integer.parseInt(name) < 1
-                        || Integer.parseInt(name) > MAX_PARAMETERS)) {
-            throw wrong("there is no parameter $" + name);
+                    parameter.start());
         }
-        add(Kind.PARAMETER, names == null ? name : String.valueOf(names.number(name, offset)));
+        return new Token(
+                Token.Kind.WORD,
+                "$" + names.number(parameter.text().substring(1), parameter.start()),
+                parameter.start());
     }
 
-    private void word(String folded, int start) {
-        // After a dot it may be a field of JSON, whose case matters.
-        boolean keepsCase = !tokens.isEmpty() && tokens.get(tokens.size() - 1).is(".");
-        add(
-                folded.chars().allMatch(c -> c <= 127 && c != '$') ? Kind.WORD : Kind.QUOTED_NAME,
-                keepsCase ? text.substring(start, start + folded.length()) : folded);
+    public static boolean isParameter(Token token) {
+        return token.kind() == Token.Kind.WORD && token.text().charAt(0) == '$';
     }
 
-    private void symbol(String symbol) {
-        char c = symbol.charAt(0);
-        depth += "([{".indexOf(c) >= 0 ? 1 : ")]}".indexOf(c) >= 0 ? -1 : 0;
-        if (depth < 0 || c == '$') {
-            throw wrong("syntax error at or near \"" + c + "\"");
-        } else if (depth > MAX_DEPTH) {
-            throw new SqlFailure(
-                    SqlState.LIMIT_EXCEEDED, "brackets are nested more than " + MAX_DEPTH + " deep", null, offset);
-        } else if (c == ';') {
-            endStatement();
-        } else {
-            add(Kind.SYMBOL, symbol);
-        }
+    /** 0 for {@code $1}. */
+    public static int position(Token parameter) {
+        return Integer.parseInt(parameter.text().substring(1)) - 1;
     }
 
-    private void add(Kind kind, String value) {
-        if (value.indexOf(0) >= 0) {
-            throw wrong("a statement cannot have the character 0x00");
-        }
-        tokens.add(new Token(kind, value, offset));
-    }
-
-    private void endStatement() {
-        if (depth > 0) {
-            throw wrong("syntax error: a closing bracket is missing");
-        }
-        if (!tokens.isEmpty()) {
-            statements.add(tokens);
-            tokens = new ArrayList<>();
-        }
-    }
-
-    private SqlFailure wrong(String message) {
-        return new SqlFailure(SqlState.SYNTAX, message, null, offset);
+    /** The tokens of SQL that the client has not written, and so has no place in its text. */
+    public static List<Token> words(String text) {
+        return Lexer.statement(text, 0).stream()
+                .map(token -> new Token(token.kind(), token.text(), -1))
+                .toList();
     }
 }

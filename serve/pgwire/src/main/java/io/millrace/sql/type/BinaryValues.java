@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Values in PostgreSQL's binary format: big-endian, with days and microseconds counted from the year 2000. */
@@ -61,8 +60,7 @@ public final class BinaryValues {
             case TIME -> number(((LocalTime) value).toNanoOfDay() / 1_000, 8);
             case TIMESTAMP -> number(micros(((LocalDateTime) value).atOffset(ZoneOffset.UTC)), 8);
             case TIMESTAMPTZ -> number(micros((OffsetDateTime) value), 8);
-            case INT2VECTOR ->
-                array(Stream.of(value.toString().split(" ")).map(Short::valueOf).toList(), BaseType.INT2.single());
+            case INT2VECTOR -> array((List<?>) value, BaseType.INT2.single());
             case INTERVAL -> interval(value.toString());
             case INET, CIDR -> network(Network.parse(value.toString()), type);
             case UUID -> HexFormat.of().parseHex(value.toString().replace("-", ""));

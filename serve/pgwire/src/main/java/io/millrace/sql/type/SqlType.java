@@ -1,23 +1,20 @@
 package io.millrace.sql.type;
 
+import io.millrace.plan.type.CatalogType;
 import io.millrace.plan.type.Kind;
 import io.millrace.plan.type.Type;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Type} on the wire, or one that only the catalog has. An array has one dimension and is a {@link List} in Java; what is nested in any other way is JSON.
+ * A {@link Type} on the wire. An array has one dimension and is a {@link List} in Java; what is nested in any other way is JSON.
  *
  * @param precision of a decimal, or the length of a {@code char(n)}; 0 if it has none
  */
 public record SqlType(BaseType base, boolean isArray, int precision, int scale) {
-    private static final Pattern DECIMAL = Pattern.compile("DECIMAL\\((\\d+), ?(\\d+)\\).*");
 
     /** As a served table holds it, where the types that Flink lacks are text. */
     public static SqlType stored(Type type) {
@@ -38,6 +35,14 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
     /** As clients get it. Enums, {@code citext} and opaque types are text, which is how drivers read the types that they do not know. */
     public static SqlType of(Type type) {
         Type scalar = type.scalar();
+        CatalogType own = CatalogType.of(type).orElse(null);
+        if (own == CatalogType.INT2VECTOR) {
+            return (type.kind() == Kind.ARRAY ? BaseType.INT2VECTOR : BaseType.INT2).single();
+        } else if (own != null && own.isShownAsName() && type.kind() != Kind.ARRAY) {
+            return BaseType.TEXT.single();
+        } else if (own != null) {
+            return new SqlType(own == CatalogType.CHAR ? BaseType.CHAR : BaseType.OID, type.kind() == Kind.ARRAY, 0, 0);
+        }
         return switch (scalar.kind()) {
             case JSON, JSONB, UUID, INTERVAL, INET, CIDR, BPCHAR ->
                 new SqlType(
@@ -72,32 +77,6 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
     /** Without zeros at the end of its fraction. */
     public static BigDecimal shortest(BigDecimal number) {
         return number.setScale(Math.max(0, number.stripTrailingZeros().scale()), RoundingMode.UNNECESSARY);
-    }
-
-    /** By DuckDB's name. What PostgreSQL has no type for is text. */
-    public static SqlType ofDuck(String type) {
-        if (type.endsWith("]")) {
-            return ofDuck(type.substring(0, type.lastIndexOf('['))).array();
-        }
-        String name = type.split("\\(", 2)[0];
-        Matcher digits = DECIMAL.matcher(type);
-        if (digits.matches()) {
-            return new SqlType(
-                    BaseType.NUMERIC, false, Integer.parseInt(digits.group(1)), Integer.parseInt(digits.group(2)));
-        }
-        BaseType base = switch (name) {
-            case "TINYINT", "UTINYINT" -> BaseType.INT2;
-            case "USMALLINT" -> BaseType.INT4;
-            case "ENUM" -> BaseType.CHAR;
-            case "UBIGINT", "HUGEINT", "UHUGEINT" -> BaseType.NUMERIC;
-            case "STRUCT", "TUPLE", "MAP" -> BaseType.JSON;
-            default ->
-                Stream.of(BaseType.values())
-                        .filter(each -> each.duckName.equals(name))
-                        .findFirst()
-                        .orElse(BaseType.TEXT);
-        };
-        return base.single();
     }
 
     /** Null for a type that is not known here: the statement then says what the parameter is. */
@@ -139,10 +118,6 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
 
     public String sqlName() {
         return base.sqlName + suffix();
-    }
-
-    public String duckName() {
-        return base.duckName + suffix();
     }
 
     private String suffix() {

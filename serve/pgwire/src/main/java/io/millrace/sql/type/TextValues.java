@@ -23,6 +23,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Values in PostgreSQL's text format. */
 public final class TextValues {
@@ -42,10 +43,19 @@ public final class TextValues {
             case BOOL -> (Boolean) value ? "t" : "f";
             case BYTEA -> "\\x" + HexFormat.of().formatHex((byte[]) value);
             case FLOAT4, FLOAT8 -> floating((Number) value);
+            case INT2VECTOR -> ((List<?>) value).stream().map(String::valueOf).collect(Collectors.joining(" "));
             case NUMERIC -> value instanceof BigDecimal decimal ? decimal.toPlainString() : value.toString();
             case DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> writeTime(value, zone);
             default -> value.toString();
         };
+    }
+
+    public static String ofParameter(Object value, SqlType type) {
+        String text = write(value, type, ZoneOffset.UTC);
+        if (text.indexOf(0) >= 0) {
+            throw new SqlFailure(SqlState.BAD_TEXT, "a parameter cannot have the character 0x00");
+        }
+        return text;
     }
 
     private static String writeTime(Object value, ZoneId zone) {

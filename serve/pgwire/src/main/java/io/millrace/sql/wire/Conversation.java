@@ -1,5 +1,6 @@
 package io.millrace.sql.wire;
 
+import io.millrace.planner.postgres.lexer.Token;
 import io.millrace.sql.session.Activity;
 import io.millrace.sql.session.NamedStatements;
 import io.millrace.sql.session.Prepared;
@@ -10,7 +11,6 @@ import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Statements;
-import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BinaryValues;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
@@ -52,6 +52,8 @@ final class Conversation implements AutoCloseable {
 
     /** After an error in the extended protocol, until the next Sync. */
     private boolean isSkipping;
+    /** The text that was last sent or bound, in which errors have their places. */
+    private String text = "";
 
     Conversation(Wire wire, Session session, Activity activity) {
         this.activity = activity;
@@ -88,7 +90,7 @@ final class Conversation implements AutoCloseable {
 
     private void dispatch(Message message) throws IOException {
         switch (message.type()) {
-            case 'Q' -> query(message.string());
+            case 'Q' -> query(message);
             case 'P' -> parse(message);
             case 'B' -> bind(message);
             case 'D' -> describe(message.int8() == 'S', message.string());
@@ -115,7 +117,7 @@ final class Conversation implements AutoCloseable {
         isSkipping = true;
         session.transaction().fail();
         sendWarnings();
-        wire.error("ERROR", session.reported(failure));
+        wire.error("ERROR", session.reported(failure).inCodePointsOf(text));
         wire.flush();
     }
 
@@ -144,7 +146,8 @@ final class Conversation implements AutoCloseable {
         wire.waitAtMost(transaction.isOpen() ? settings.idleMillis() : 0);
     }
 
-    private void query(String text) throws IOException {
+    private void query(Message message) throws IOException {
+        text = message.string();
         activity.running(session, text);
         List<List<Token>> statements = Statements.of(text);
         if (statements.isEmpty()) {
@@ -169,7 +172,7 @@ final class Conversation implements AutoCloseable {
 
     private void parse(Message message) throws IOException {
         String name = message.string();
-        String text = message.string();
+        text = message.string();
         List<List<Token>> statements = Statements.of(text);
         List<@Nullable SqlType> types = IntStream.range(0, message.int16())
                 .mapToObj(i -> SqlType.ofOid(message.int32()))
@@ -185,7 +188,8 @@ final class Conversation implements AutoCloseable {
     private void bind(Message message) throws IOException {
         String name = message.string();
         NamedStatements.Named named = session.statements().get(message.string());
-        activity.running(session, named.text());
+        text = named.text();
+        activity.running(session, text);
         Formats formats = Formats.read(message);
         Session.requireArguments(named.statement(), message.int16());
         List<@Nullable Object> arguments = new ArrayList<>();

@@ -1,15 +1,6 @@
--- The rows of pg_catalog. NAME_rows has those of the relation NAME, whose columns and types are in relations.txt. Catalog fills the tables.
-CREATE SCHEMA public;
+-- The rows of pg_catalog. NAME_rows has those of the relation NAME, whose columns and types are in plan/relations.txt. Catalog fills the tables.
 CREATE SCHEMA millrace_catalog;
-CREATE SCHEMA millrace_information;
 SET search_path = 'millrace_catalog';
-
--- Fails with the SQLSTATE of that name, by a cast that DuckText recognizes. DuckDB's own error() is volatile, so two equal calls of a macro
--- that had it would not count as the same expression.
-CREATE MACRO raise_error(state, message) AS ('millrace ' || state || ': ' || message)::BOOL::TEXT;
-
--- PostgreSQL's "char". Drivers that read results in binary format depend on that type.
-CREATE TYPE one_byte AS ENUM (SELECT CASE WHEN code < 32 THEN '' ELSE chr(code::INT) END FROM range(31, 127) AS codes(code));
 
 CREATE TABLE known_types (type_id INT, array_id INT, short_name TEXT, sql_name TEXT, type_bytes SMALLINT);
 CREATE TABLE known_relations (relation_id INT, relation_name TEXT, relation_schema TEXT);
@@ -61,9 +52,12 @@ CREATE VIEW pg_collation_rows AS
 SELECT 950 AS oid, 'C' AS collname, 11 AS collnamespace, 10 AS collowner, 'c' AS collprovider, true AS collisdeterministic,
   -1 AS collencoding, 'C' AS collcollate, 'C' AS collctype;
 
--- Drivers recognize the types of arrays by this function.
+-- Drivers recognize types by their functions for input.
 CREATE VIEW pg_proc_rows AS
-SELECT 2400 AS oid, 'array_recv' AS proname, 11 AS pronamespace, 10 AS proowner, 'f' AS prokind, 's' AS provolatile, 's' AS proparallel;
+SELECT *, 11 AS pronamespace, 10 AS proowner, 'f' AS prokind, 's' AS provolatile, 's' AS proparallel
+FROM (VALUES (2400, 'array_recv'), (750, 'array_in')
+  UNION ALL SELECT type_id + base, short_name || if(short_name ~ 'date|time|interval|numeric|uuid|json', '_', '') || verb
+  FROM known_types, (VALUES (100000, 'recv'), (200000, 'in')) AS verbs(base, verb)) AS p(oid, proname);
 
 CREATE VIEW pg_type_rows AS
 SELECT *, 11 AS typnamespace, 10 AS typowner, 'b' AS typtype, ',' AS typdelim, -1 AS typtypmod, true AS typisdefined,
@@ -71,11 +65,11 @@ SELECT *, 11 AS typnamespace, 10 AS typowner, 'b' AS typtype, ',' AS typdelim, -
   if(ltrim(typname, '_') IN ('text', 'varchar', 'bpchar', 'name'), 950, 0) AS typcollation
 FROM (
   SELECT type_id AS oid, short_name AS typname, type_bytes AS typlen, 0 AS typelem, array_id AS typarray,
-    short_name || if(short_name ~ 'date|time|interval|numeric|uuid|json', '_in', 'in') AS typinput, type_id + 100000 AS typreceive,
+    type_id + 200000 AS typinput, type_id + 100000 AS typreceive,
     CASE WHEN short_name ~ '^(int\d$|float|numeric|oid)' THEN 'N' WHEN short_name ~ 'date|time' THEN 'D' WHEN short_name = 'interval' THEN 'T'
       WHEN short_name ~ 'text|.char|name' THEN 'S' WHEN short_name = 'bool' THEN 'B' ELSE 'U' END AS typcategory
   FROM known_types
-  UNION ALL SELECT array_id, '_' || short_name, -1, type_id, 0, 'array_in', 2400, 'A' FROM known_types);
+  UNION ALL SELECT array_id, '_' || short_name, -1, type_id, 0, 750, 2400, 'A' FROM known_types);
 
 -- A materialized view is a table, unless the query asks for materialized views: see SessionValues.
 CREATE VIEW pg_class_rows AS

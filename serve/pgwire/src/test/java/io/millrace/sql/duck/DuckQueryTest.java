@@ -2,8 +2,15 @@ package io.millrace.sql.duck;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.base.SearchPath;
+import io.millrace.planner.ReadDefinitions;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.Shop;
+import io.millrace.sql.exec.Explain;
+import io.millrace.sql.exec.ReadEnvironment;
+import io.millrace.sql.exec.ReadPlan;
+import io.millrace.sql.plan.QuerySyntax;
+import io.millrace.sql.plan.ReadCatalog;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.Overlay;
 import io.millrace.sql.table.ProjectRelations;
@@ -14,7 +21,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,10 +34,20 @@ class DuckQueryTest {
     private final Cancellation cancellation = new Cancellation(() -> {});
     private final DuckQuery query = new DuckQuery(
             database,
-            Statements.of(
-                            "SELECT count(*) FROM generate_series(1, 1000000) a(n), generate_series(1, 1000000) b(n) WHERE a.n + b.n = 7")
-                    .get(0),
-            PlannedRun.OF_CATALOG,
+            new ReadPlan(
+                    new QuerySyntax(Statements.of(
+                                    "SELECT count(*) FROM generate_series(1, 1000000) a(n), generate_series(1, 1000000) b(n) WHERE a.n * b.n = 7")
+                            .get(0)),
+                    new ReadCatalog(
+                            ReadDefinitions.NONE,
+                            name -> Optional.empty(),
+                            SearchPath.DEFAULT,
+                            Instant.EPOCH.atZone(ZoneOffset.UTC)),
+                    List.of(),
+                    false,
+                    name -> Optional.empty()),
+            Explain.NO,
+            ReadEnvironment.of((function, arguments) -> null),
             new QueryContext(
                     Map.of(),
                     Overlay.Provider.NONE,

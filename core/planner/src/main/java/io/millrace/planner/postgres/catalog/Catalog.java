@@ -66,6 +66,25 @@ public interface Catalog {
     /** @param path as Flink reads it: a name, with its database and catalog if they are written */
     Optional<Table> table(List<String> path);
 
+    /** For a read: the name under which it has a relation, by the search path of its session or policy. A pipeline's names are resolved already. */
+    default List<String> relationName(List<String> written) {
+        return written;
+    }
+
+    /** The same for a function. */
+    default String functionName(String written) {
+        return written;
+    }
+
+    /** The name under which a {@code SECURITY DEFINER} function reads a relation. */
+    default List<String> asOwner(List<String> path) {
+        return path;
+    }
+
+    default boolean hasRelation(String name) {
+        return table(List.of(name)).isPresent();
+    }
+
     default UserTypes types() {
         return UserTypes.NONE;
     }

@@ -11,10 +11,13 @@ import java.util.List;
 /**
  * A function in SQL, whose body is bound in the place of each call.
  *
- * @param schemas where the names in its body are looked up; empty if those are the catalog's already
+ * @param schemas where the names in its body are looked up
  * @param readsAsOwner for a call in a row policy: whether it, or a function that calls it, is {@code SECURITY DEFINER}
  */
 public record SqlFunction(Statement.CreateFunction definition, Query body, List<String> schemas, boolean readsAsOwner) {
+    /** No search path has it. */
+    private static final List<String> IN_CATALOG = List.of("pg_catalog");
+
     /** Without a search path of its own, a function looks into {@code public}, and then into its own schema. */
     public static SqlFunction of(Statement.CreateFunction definition) {
         SearchPath path = definition.query().path();
@@ -25,6 +28,15 @@ public record SqlFunction(Statement.CreateFunction definition, Query body, List<
                         ? List.of(SearchPath.PUBLIC)
                         : List.of(SearchPath.PUBLIC, definition.name().substring(0, dot));
         return new SqlFunction(definition, definition.query().parsed(), schemas, false);
+    }
+
+    /** One of PostgreSQL's catalog. In its body, {@code internal(…)} calls the executor's function of the same name. */
+    public static SqlFunction ofCatalog(Statement.CreateFunction definition) {
+        return new SqlFunction(definition, definition.query().parsed(), IN_CATALOG, false);
+    }
+
+    public boolean isOfCatalog() {
+        return schemas.equals(IN_CATALOG);
     }
 
     /** The project's names that one in the body can mean, in the order in which they are tried. */

@@ -15,9 +15,8 @@ public final class Lexer {
     /** The commands for psql at both ends of a dump. */
     private static final Pattern DUMP_GUARD = Pattern.compile("\\\\(un)?restrict ");
 
-    /** The SQL port also takes DuckDB's numbers, and parameters with names. */
-    private static final Pattern CLIENT_NUMBER = Pattern.compile(
-            "0[xX]\\p{XDigit}+|(?:\\d[\\d_]*\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d+)?|\\$\\d+|\\$[A-Za-z_]\\w*+(?![\\p{L}$])");
+    /** The SQL port also takes parameters with names. */
+    private static final Pattern CLIENT_NUMBER = Pattern.compile(NUMBER.pattern() + "|\\$[A-Za-z_]\\w*+(?![\\p{L}$])");
 
     private final String text;
     private final boolean isOfClient;
@@ -45,7 +44,7 @@ public final class Lexer {
     }
 
     /**
-     * All tokens of a message to the SQL port. It can have names in backticks and DuckDB's symbols, and its options are ordinary tokens.
+     * All tokens of a message to the SQL port. It can have names in backticks, and its options are ordinary tokens.
      *
      * @throws Refusal where a literal or a comment has no end
      */
@@ -88,9 +87,7 @@ public final class Lexer {
         } else if (isWordPart(c) && c != '$') {
             word();
         } else {
-            add(
-                    Token.Kind.SYMBOL,
-                    text.startsWith("::", at) || (isOfClient && text.startsWith(":=", at)) ? at + 2 : endOfOperator());
+            add(Token.Kind.SYMBOL, text.startsWith("::", at) ? at + 2 : endOfOperator());
             // No query has a parenthesis after WITH.
             isInOptions = (isInOptions && c != ')') || (c == '(' && !isOfClient && endsWith("with", 2));
         }
@@ -176,10 +173,7 @@ public final class Lexer {
                 && !text.startsWith("/*", end)) {
             end++;
         }
-        boolean isStandard = end > at + 1
-                && (isOfClient
-                        ? !text.startsWith("#-", at)
-                        : text.substring(at, end).matches("[-+*/<>=]*"));
+        boolean isStandard = end > at + 1 && text.substring(at, end).matches("[-+*/<>=]*");
         while (isStandard && end > at + 1 && "+-".indexOf(text.charAt(end - 1)) >= 0) {
             end--;
         }

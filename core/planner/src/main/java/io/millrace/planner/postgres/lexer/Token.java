@@ -24,6 +24,11 @@ public record Token(Kind kind, String text, int start) {
         SYMBOL
     }
 
+    /** A name as a quoted identifier of PostgreSQL's dialect. */
+    public static String identifier(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
     /** A text as a string literal. */
     public static String literal(String text) {
         return "'" + text.replace("'", "''") + "'";

@@ -221,8 +221,9 @@ final class OperandParser {
         }
         boolean isFunctionKeyword = in.isAny("left", "right") && in.peek(1).is("(");
         // A table can be named user. By itself the word is PostgreSQL's current role.
-        boolean isRole = in.is("user") && !in.peek(1).is(".");
-        if (isRole || (!isFunctionKeyword && !Tokens.isIdentifier(in.peek()))) {
+        if (!in.peek(1).is(".") && in.accept("user")) {
+            return expressions.call(start, "user");
+        } else if (!isFunctionKeyword && !Tokens.isIdentifier(in.peek())) {
             throw in.peek().isLabel() && !in.isAny("from", "where", "select")
                     ? start.error(
                             "'" + in.peek().text() + "' is not expected here",

@@ -4,6 +4,7 @@ import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.postgres.ConversionKernels;
+import io.millrace.plan.type.CatalogType;
 import io.millrace.plan.type.Kind;
 import io.millrace.plan.type.Type;
 import io.millrace.planner.postgres.lexer.Refusal;
@@ -96,7 +97,14 @@ public final class Casts {
     }
 
     public Type type(TypeName name) {
-        return types.resolve(name);
+        if (isRead && name.name().equals("array")) {
+            Type element = type(name.parts().get(0));
+            return CatalogType.of(element).isPresent() ? element.array() : types.resolve(name);
+        }
+        return CatalogType.named(name.name())
+                .filter(any -> isRead)
+                .map(CatalogType::type)
+                .orElseGet(() -> types.resolve(name));
     }
 
     /** The name of a type for the kernels that read or order its values. */
@@ -193,6 +201,9 @@ public final class Casts {
         if (type.scalar().isCollated()) { // a domain
             return exactly(value, type);
         }
+        if (CatalogType.of(type).isPresent() || CatalogType.of(value.type()).isPresent()) {
+            return exactly(value.kind() == Kind.OPAQUE ? printed(value) : value, type);
+        }
         if (value.type().equals(Type.MONEY) && type.equals(Type.NUMERIC)) {
             return kernel("numericValue", Type.numeric(MONEY_DIGITS, 2), value);
         } else if (scalar.modifiers().isEmpty() && !scalar.name().equals("money")) {
@@ -256,6 +267,17 @@ public final class Casts {
             case BOOL -> kernel("toJson", Type.TEXT, value, Literals.text("bool"), Literals.text(""));
             case BPCHAR -> kernel("rtrim", Type.TEXT, value, Literals.text(" "));
             case INET -> kernel("inetText", Type.TEXT, value);
+            case ARRAY ->
+                CatalogValues.isVector(value)
+                        ? kernel(
+                                "arrayToString",
+                                Type.TEXT,
+                                value,
+                                Literals.text(" "),
+                                Literals.of(null, Type.TEXT),
+                                Literals.text("int2"),
+                                Literals.text(""))
+                        : printed(value);
             default -> printed(value);
         };
     }
@@ -327,7 +349,7 @@ public final class Casts {
         Type from = array.type().element();
         Type to = type.element();
         if (from.kind() == to.kind()
-                && (to.kind() == Kind.NUMERIC
+                && (to.kind().isExact()
                         || to.equals(Type.TEXT)
                         || to.equals(Type.of(Kind.BPCHAR))
                         || (to.kind().isTimestamp() && to.precision() >= from.precision()))) {
@@ -388,7 +410,9 @@ public final class Casts {
         } else if (kind == Kind.NUMERIC) {
             return kernel("textToUnrounded", Type.NUMERIC, text).from(Value.Origin.NUMERIC_TEXT, List.of(text));
         } else if (kind.isInteger() || kind == Kind.BOOL) {
-            return kernel(kind == Kind.BOOL ? "textToBoolean" : "textToInteger", Type.of(kind), text);
+            return CatalogValues.lookUp(text, type)
+                    .orElseGet(
+                            () -> kernel(kind == Kind.BOOL ? "textToBoolean" : "textToInteger", Type.of(kind), text));
         } else if (kind.isFloat()) {
             return kernel("textToFloat", type, text, Literals.bool(kind == Kind.FLOAT4));
         }
@@ -412,7 +436,7 @@ public final class Casts {
 
     /** The text that psql shows. */
     Value printed(Value given) {
-        Value value = inZone(resolved(given));
+        Value value = inZone(CatalogValues.shown(resolved(given)));
         if (Matrices.isMatrix(value)) {
             return Matrices.text(this, value, false);
         }

@@ -66,12 +66,14 @@ public final class GenericFunctions {
     private void addArrays() {
         add("cardinality", 1, 1, a -> kernel("cardinality", Type.INT4, Operators.array(Matrices.flattened(a.get(0)))));
         add("array_length", 2, 2, a -> extent("arrayLength", a));
-        add("array_upper", 2, 2, a -> extent("arrayUpper", a));
+        add("array_upper", 2, 2, a -> CatalogValues.subscript(a.get(0), extent("arrayUpper", a)));
         add(
                 "array_lower",
                 2,
                 2,
-                a -> BuiltIns.onlyIf(BuiltIns.test("IS NOT NULL", extent("arrayLength", a)), Literals.integer(1)));
+                a -> BuiltIns.onlyIf(
+                        BuiltIns.test("IS NOT NULL", extent("arrayLength", a)),
+                        CatalogValues.subscript(a.get(0), Literals.integer(1))));
         add(
                 "array_ndims",
                 1,
@@ -114,7 +116,7 @@ public final class GenericFunctions {
         });
         add("array_position", 2, 2, a -> {
             List<Value> both = operators.elementAndArray(a.get(1), a.get(0), false);
-            return kernel("arrayPosition", Type.INT4, both.get(1), both.get(0));
+            return CatalogValues.subscript(a.get(0), kernel("arrayPosition", Type.INT4, both.get(1), both.get(0)));
         });
         add("array_positions", 2, 2, a -> positions(a.get(0), a.get(1)));
         add("array_replace", 3, 3, a -> {

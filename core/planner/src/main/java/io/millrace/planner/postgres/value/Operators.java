@@ -391,7 +391,7 @@ public final class Operators {
                     List.of(container, casts.assigned(index, Type.of(parts.get(0)))));
         }
         Type type = array(container).type().element();
-        Value position = index(index);
+        Value position = CatalogValues.position(container, index(index));
         if (position.isNull()) {
             return Literals.of(null, type);
         }

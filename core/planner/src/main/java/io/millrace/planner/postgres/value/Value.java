@@ -85,7 +85,8 @@ public record Value(
             case PROCTIME -> Origin.PROCESSING_TIME;
             case REGULAR -> Origin.OTHER;
         };
-        return of(column.reference()).from(origin, List.of());
+        return of(column.reference(), Type.of(NamedType.isIn(declared) ? declared : column.type()))
+                .from(origin, List.of());
     }
 
     /** The call of a kernel, or its result if the arguments are constants. */
