@@ -1,8 +1,8 @@
 package io.millrace.operators;
 
+import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.postgres.Kernel;
 import java.util.List;
@@ -55,9 +55,6 @@ public final class Volatility {
     }
 
     private static boolean hasCall(@Nullable Expression expression, Predicate<Call> test) {
-        if (expression instanceof Call call) {
-            return test.test(call) || call.operands().stream().anyMatch(operand -> hasCall(operand, test));
-        }
-        return expression instanceof FieldAccess access && hasCall(access.input(), test);
+        return expression != null && ClockConditions.calls(expression).anyMatch(test);
     }
 }

@@ -1,18 +1,13 @@
 package io.millrace.engine.graph;
 
-import io.millrace.data.NotNativeException;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
-import io.millrace.plan.expression.SearchRanges;
-import io.millrace.plan.expression.Symbol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntUnaryOperator;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.types.logical.BooleanType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -87,24 +82,5 @@ final class ScanFilter {
         boolean isNullable =
                 conditions.stream().anyMatch(condition -> condition.type().isNullable());
         return new Call(new FunctionIdentifier.BuiltIn(operator, 1, "BINARY"), conditions, boolType(isNullable));
-    }
-
-    /** The expression over columns numbered otherwise. */
-    static Expression renumbered(Expression expression, IntUnaryOperator newIndex) {
-        if (expression instanceof InputReference reference) {
-            return new InputReference(newIndex.applyAsInt(reference.index()), reference.type());
-        } else if (expression instanceof Call call) {
-            List<Expression> operands = call.operands().stream()
-                    .map(operand -> renumbered(operand, newIndex))
-                    .toList();
-            return new Call(call.function(), operands, call.type());
-        } else if (expression instanceof FieldAccess access) {
-            return new FieldAccess(renumbered(access.input(), newIndex), access.index(), access.name(), access.type());
-        } else if (expression instanceof Literal
-                || expression instanceof SearchRanges
-                || expression instanceof Symbol) {
-            return expression;
-        }
-        throw new NotNativeException("a filter in a source with " + expression);
     }
 }

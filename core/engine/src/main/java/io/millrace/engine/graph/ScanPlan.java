@@ -107,8 +107,7 @@ record ScanPlan(SourceRequest request, @Nullable Calc filter) {
             }
             List<Expression> renumbered = new ArrayList<>();
             for (Condition condition : conditions) {
-                renumbered.add(
-                        ScanFilter.renumbered(condition.expression(), index -> indexRead(condition, index, read)));
+                renumbered.add(InputColumns.moved(condition.expression(), index -> indexRead(condition, index, read)));
             }
             ColumnUse.Needed needed = used.shifted(physicalCount, shift);
             renumbered.forEach(expression -> ColumnUse.addReferences(expression, needed));

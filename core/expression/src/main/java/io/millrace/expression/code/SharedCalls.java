@@ -3,7 +3,6 @@ package io.millrace.expression.code;
 import io.millrace.data.PhysicalType;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier.BuiltIn;
 import io.millrace.plan.expression.Symbol;
 import java.util.HashSet;
@@ -29,25 +28,17 @@ public final class SharedCalls {
     }
 
     private static void addAll(Expression expression, Set<Call> calls) {
-        if (expression instanceof Call call) {
-            if (isCostly(call)) {
-                calls.add(call);
-            }
-            call.operands().forEach(operand -> addAll(operand, calls));
-        } else if (expression instanceof FieldAccess access) {
-            addAll(access.input(), calls);
+        if (expression instanceof Call call && isCostly(call)) {
+            calls.add(call);
         }
+        expression.children().forEach(child -> addAll(child, calls));
     }
 
     private static void addShared(Expression expression, Set<Call> inCondition, Set<Call> shared) {
-        if (expression instanceof Call call) {
-            if (inCondition.contains(call)) {
-                shared.add(call);
-            } else {
-                call.operands().forEach(operand -> addShared(operand, inCondition, shared));
-            }
-        } else if (expression instanceof FieldAccess access) {
-            addShared(access.input(), inCondition, shared);
+        if (expression instanceof Call call && inCondition.contains(call)) {
+            shared.add(call);
+        } else {
+            expression.children().forEach(child -> addShared(child, inCondition, shared));
         }
     }
 

@@ -9,9 +9,9 @@ import io.millrace.expression.EvaluationContext;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.OperatorEvaluation;
 import io.millrace.operators.Volatility;
+import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.InputColumns;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
@@ -94,11 +93,12 @@ final class RangeCondition {
         List<Comparison> found = new ArrayList<>();
         boolean canRestFail = false;
         BitSet rest = new BitSet();
-        for (Expression conjunct : conjuncts(condition).toList()) {
+        for (Expression conjunct : ClockConditions.conjuncts(condition)) {
             Comparison comparison = found.size() < MAX_DIMENSIONS ? comparison(conjunct, left.getFieldCount()) : null;
             if (comparison != null) {
                 found.add(comparison);
-            } else if (!allCalls(conjunct, call -> INFALLIBLE.stream().anyMatch(call::calls))) {
+            } else if (!ClockConditions.calls(conjunct)
+                    .allMatch(call -> INFALLIBLE.stream().anyMatch(call::calls))) {
                 canRestFail = true;
                 break;
             } else {
@@ -120,12 +120,6 @@ final class RangeCondition {
     /** Divides columns of a joined row. */
     static List<BitSet> byInput(BitSet columns, int leftWidth) {
         return List.of(columns.get(0, leftWidth), columns.get(leftWidth, Math.max(leftWidth, columns.length())));
-    }
-
-    private static Stream<Expression> conjuncts(Expression condition) {
-        return condition instanceof Call call && call.calls("AND")
-                ? call.operands().stream().flatMap(RangeCondition::conjuncts)
-                : Stream.of(condition);
     }
 
     private static @Nullable Comparison comparison(Expression conjunct, int leftWidth) {
@@ -155,13 +149,6 @@ final class RangeCondition {
             }
         }
         return null;
-    }
-
-    private static boolean allCalls(Expression value, Predicate<Call> test) {
-        if (value instanceof Call call) {
-            return test.test(call) && call.operands().stream().allMatch(operand -> allCalls(operand, test));
-        }
-        return !(value instanceof FieldAccess access) || allCalls(access.input(), test);
     }
 
     private static BitSet columns(Expression value) {

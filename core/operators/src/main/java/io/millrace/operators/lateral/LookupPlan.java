@@ -9,9 +9,8 @@ import io.millrace.expression.ExpressionCompiler;
 import io.millrace.expression.user.FunctionRuntime;
 import io.millrace.plan.DeltaJoin;
 import io.millrace.plan.LookupJoin;
-import io.millrace.plan.expression.Call;
+import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.FunctionIdentifier.BuiltIn;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.AsyncOptions;
 import io.millrace.plan.spec.LookupKey;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.flink.table.connector.source.lookup.FullCachingLookupProvider;
 import org.apache.flink.table.data.RowData;
-import org.apache.flink.table.types.logical.BooleanType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -151,9 +149,7 @@ public record LookupPlan(
         if (another != null) {
             all.add(another);
         }
-        return all.size() <= 1
-                ? all.stream().findFirst().orElse(null)
-                : new Call(new BuiltIn("AND", 1, "BINARY"), all, new BooleanType());
+        return ClockConditions.and(all);
     }
 
     public static @Nullable Compiled<CompiledFilter> filter(

@@ -8,7 +8,6 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.expression.InputReference;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -18,22 +17,13 @@ public final class Operands {
 
     /** The operands with the fields of the correlation variable as columns of the input. */
     public static List<Expression> overInput(Call call) {
-        List<Expression> operands = new ArrayList<>();
-        for (Expression operand : call.operands()) {
-            operands.add(overInput(operand));
-        }
-        return operands;
+        return call.operands().stream().map(Operands::overInput).toList();
     }
 
     public static Expression overInput(Expression expression) {
-        if (expression instanceof FieldAccess access) {
-            return access.input() instanceof CorrelationVariable
-                    ? new InputReference(access.index(), access.type())
-                    : new FieldAccess(overInput(access.input()), access.index(), access.name(), access.type());
-        } else if (expression instanceof Call call) {
-            return new Call(call.function(), overInput(call), call.type());
-        }
-        return expression;
+        return expression instanceof FieldAccess access && access.input() instanceof CorrelationVariable
+                ? new InputReference(access.index(), access.type())
+                : expression.mapChildren(Operands::overInput);
     }
 
     /** An expression over some columns, where these come behind {@code offset} others. */

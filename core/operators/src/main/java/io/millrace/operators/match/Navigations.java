@@ -4,7 +4,6 @@ import io.millrace.data.NotNativeException;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.expression.PatternReference;
@@ -104,10 +103,7 @@ final class Navigations {
         } else if (call.calls("CLASSIFIER") || call.calls("MATCH_PROCTIME")) {
             throw new NotNativeException(call.function().displayName() + " in MATCH_RECOGNIZE");
         }
-        List<Expression> operands = call.operands().stream()
-                .map(operand -> rewrite(operand, isFirst, offset, back))
-                .toList();
-        return new Call(call.function(), operands, call.type());
+        return call.mapChildren(operand -> rewrite(operand, isFirst, offset, back));
     }
 
     private Expression aggregate(Call call) {
@@ -125,17 +121,8 @@ final class Navigations {
         if (expression instanceof PatternReference reference) {
             read.add(variable(reference.alpha()));
             return new InputReference(reference.index(), rowType.getTypeAt(reference.index()));
-        } else if (expression instanceof FieldAccess access) {
-            return new FieldAccess(overRow(access.input(), read), access.index(), access.name(), access.type());
-        } else if (expression instanceof Call call) {
-            return new Call(
-                    call.function(),
-                    call.operands().stream()
-                            .map(operand -> overRow(operand, read))
-                            .toList(),
-                    call.type());
         }
-        return expression;
+        return expression.mapChildren(child -> overRow(child, read));
     }
 
     private static int count(Call call) {

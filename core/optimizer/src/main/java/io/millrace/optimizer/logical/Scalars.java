@@ -1,6 +1,5 @@
 package io.millrace.optimizer.logical;
 
-import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.plan.expression.Comparisons.MIRRORED;
 import static java.util.Objects.requireNonNull;
 
@@ -156,19 +155,11 @@ public final class Scalars {
     }
 
     public static List<Expression> children(Expression expression) {
-        if (expression instanceof Call call) {
-            return call.operands();
-        }
-        return expression instanceof FieldAccess access ? List.of(access.input()) : List.of();
+        return expression.children();
     }
 
     public static Expression mapChildren(Expression expression, UnaryOperator<Expression> change) {
-        if (expression instanceof Call call) {
-            return new Call(call.function(), map(call.operands(), change), call.type());
-        }
-        return expression instanceof FieldAccess access
-                ? new FieldAccess(change.apply(access.input()), access.index(), access.name(), access.type())
-                : expression;
+        return expression.mapChildren(change);
     }
 
     /** The same value, declared with another type of the same representation. */

@@ -1,7 +1,6 @@
 package io.millrace.plan.expression;
 
 import java.util.BitSet;
-import java.util.List;
 import java.util.function.IntUnaryOperator;
 
 /** The input columns that expressions refer to. */
@@ -23,17 +22,9 @@ public final class InputColumns {
 
     /** The expression over an input whose columns have moved. */
     public static Expression moved(Expression expression, IntUnaryOperator newPosition) {
-        if (expression instanceof InputReference reference) {
-            return new InputReference(newPosition.applyAsInt(reference.index()), reference.type());
-        } else if (expression instanceof FieldAccess access) {
-            return new FieldAccess(moved(access.input(), newPosition), access.index(), access.name(), access.type());
-        } else if (expression instanceof Call call) {
-            List<Expression> operands = call.operands().stream()
-                    .map(operand -> moved(operand, newPosition))
-                    .toList();
-            return new Call(call.function(), operands, call.type());
-        }
-        return expression;
+        return expression instanceof InputReference reference
+                ? new InputReference(newPosition.applyAsInt(reference.index()), reference.type())
+                : expression.mapChildren(child -> moved(child, newPosition));
     }
 
     private static boolean isConstant(Expression expression) {

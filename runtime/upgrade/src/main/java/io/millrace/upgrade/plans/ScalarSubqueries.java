@@ -8,7 +8,6 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.AggregateCall;
@@ -223,16 +222,7 @@ final class ScalarSubqueries {
     private static Expression valuesOf(Expression expression, BitSet columns) {
         if (expression instanceof InputReference reference && columns.get(reference.index())) {
             return new Call(ONLY_VALUE, List.of(opened(reference)), reference.type());
-        } else if (expression instanceof Call call) {
-            return new Call(
-                    call.function(),
-                    call.operands().stream()
-                            .map(operand -> valuesOf(operand, columns))
-                            .toList(),
-                    call.type());
-        } else if (expression instanceof FieldAccess access) {
-            return new FieldAccess(valuesOf(access.input(), columns), access.index(), access.name(), access.type());
         }
-        return expression;
+        return expression.mapChildren(child -> valuesOf(child, columns));
     }
 }

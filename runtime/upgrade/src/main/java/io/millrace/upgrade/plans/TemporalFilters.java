@@ -323,10 +323,7 @@ final class TemporalFilters {
         }
         Call call = (Call) expression;
         if (!ClockConditions.isClock(call)) {
-            List<Expression> operands = call.operands().stream()
-                    .map(operand -> overClock(operand, columns))
-                    .toList();
-            return new Call(call.function(), operands, call.type());
+            return call.mapChildren(operand -> overClock(operand, columns));
         } else if (call.calls("UNIX_TIMESTAMP")) {
             return new InputReference(columns.size() + 1, TemporalFilter.SECONDS);
         }
