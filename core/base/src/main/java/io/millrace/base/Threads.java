@@ -34,6 +34,15 @@ public final class Threads {
         return thread;
     }
 
+    /** Waits for a thread to end, for a caller that cannot throw. An interrupt ends the wait too, and remains set. 0 is no limit. */
+    public static void join(Thread thread, long millis) {
+        try {
+            thread.join(millis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** A thread that the JVM waits for, such as a shutdown hook; not started yet. */
     public static Thread nonDaemon(String name, Runnable task) {
         return create(name, task, false, 0);

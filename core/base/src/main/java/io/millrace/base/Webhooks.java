@@ -7,9 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Where the tables of this process that receive webhooks meet its HTTP server, since connectors and servers do not know each other. */
 public final class Webhooks {
@@ -76,12 +73,6 @@ public final class Webhooks {
     /** Waits for a receiver that is being restarted, as in an edit, but not for a route that never had one. */
     public static Optional<Receiver> find(String route, Duration timeout) throws InterruptedException {
         CompletableFuture<Receiver> receiver = ROUTES.get(route);
-        try {
-            return receiver == null
-                    ? Optional.empty()
-                    : Optional.of(receiver.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
-        } catch (ExecutionException | TimeoutException e) {
-            return Optional.empty();
-        }
+        return Optional.ofNullable(receiver == null ? null : Futures.tryGet(receiver, timeout));
     }
 }

@@ -19,7 +19,6 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,12 +103,7 @@ public final class AuditSpool {
 
     private synchronized List<Path> completeFiles() throws IOException {
         closeFile();
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> all = Files.list(folder)) {
-            return all.filter(file -> file.toString().endsWith(ENDING)).sorted().toList();
-        }
+        return FileTrees.list(folder, ENDING);
     }
 
     /** Deletes a spool that no later process will read. Entries that still wait go to the log of the process. */

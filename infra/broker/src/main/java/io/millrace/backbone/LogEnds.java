@@ -1,5 +1,6 @@
 package io.millrace.backbone;
 
+import io.millrace.base.FileTrees;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.RecordBatches;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,24 +105,18 @@ final class LogEnds {
 
     private static Map<String, End> ends(Path kafkaFolder) throws IOException {
         Map<String, End> ends = new TreeMap<>();
-        try (Stream<Path> folders = Files.list(kafkaFolder)) {
-            for (Path folder : folders.filter(Files::isDirectory).toList()) {
-                String name = folder.getFileName().toString();
-                if (name.matches(".+-\\d+")) {
-                    ends.put(name, end(folder));
-                }
+        for (Path folder : FileTrees.subdirectories(kafkaFolder)) {
+            String name = folder.getFileName().toString();
+            if (name.matches(".+-\\d+")) {
+                ends.put(name, end(folder));
             }
         }
         return ends;
     }
 
     private static End end(Path partition) throws IOException {
-        try (Stream<Path> files = Files.list(partition)) {
-            Path last = files.filter(file -> file.toString().endsWith(LOG_SUFFIX))
-                    .max(Path::compareTo)
-                    .orElse(null);
-            return last == null ? End.NONE : endOfSegment(last);
-        }
+        List<Path> segments = FileTrees.list(partition, LOG_SUFFIX);
+        return segments.isEmpty() ? End.NONE : endOfSegment(segments.get(segments.size() - 1));
     }
 
     /** A segment is named after its first offset. */

@@ -17,10 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -28,13 +27,10 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -108,7 +104,7 @@ public final class Topics implements AutoCloseable {
         Optional<Integer> partitions = spec.partitions() == 0 ? Optional.empty() : Optional.of(spec.partitions());
         NewTopic topic = new NewTopic(spec.name(), partitions, Optional.empty()).configs(spec.config());
         try {
-            TopicAdmin topics = new TopicAdmin(admin(), timeout);
+            TopicAdmin topics = topicAdmin();
             // The settings of other topics are the user's.
             return Rights.isInternal(spec.name()) ? topics.createIfMissing(topic) : topics.createExactly(topic);
         } catch (AuthorizationException | AuthenticationException e) {
@@ -126,7 +122,7 @@ public final class Topics implements AutoCloseable {
     /** Gives a topic a setting that it has no value of its own for. */
     public void setIfDefault(String name, String setting, String value) {
         try {
-            new TopicAdmin(admin(), timeout).setIfDefault(name, setting, value);
+            topicAdmin().setIfDefault(name, setting, value);
         } catch (KafkaException e) {
             throw failed("set '" + setting + "' of the topic '" + name + "' to " + value, e);
         } catch (InterruptedException e) {
@@ -147,14 +143,15 @@ public final class Topics implements AutoCloseable {
             try {
                 settings.put(
                         topic.getKey().name(),
-                        await(topic.getValue()).entries().stream()
+                        topicAdmin().await(topic.getValue()).entries().stream()
                                 .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                                 .collect(Collectors.toMap(ConfigEntry::name, entry -> String.valueOf(entry.value()))));
-            } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof UnknownTopicOrPartitionException
-                        || e.getCause() instanceof AuthorizationException)) {
-                    throw failed("describe the topic '" + topic.getKey().name() + "'", e.getCause());
-                }
+            } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
+                // It is left out.
+            } catch (KafkaException e) {
+                throw failed("describe the topic '" + topic.getKey().name() + "'", e);
+            } catch (InterruptedException e) {
+                throw interrupted(e);
             }
         }
         return settings;
@@ -174,12 +171,11 @@ public final class Topics implements AutoCloseable {
                     new ConfigEntry(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE),
                     OpType.APPEND));
         }
-        try {
-            await(admin().incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes))
-                    .all());
-        } catch (ExecutionException e) {
-            throw explain("change the retention of", name, e.getCause());
-        }
+        call(
+                e -> explain("change the retention of", name, e),
+                topics -> topics.await(admin().incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes))
+                        .all()));
     }
 
     private BrokerException interrupted(InterruptedException cause) {
@@ -195,11 +191,7 @@ public final class Topics implements AutoCloseable {
                     .filter(name -> !Topic.isInternal(name))
                     .toList();
         }
-        try {
-            return await(admin().listTopics().names()).stream().sorted().toList();
-        } catch (ExecutionException e) {
-            throw failed("list the topics", e.getCause());
-        }
+        return ids(name -> true).keySet().stream().sorted().toList();
     }
 
     /**
@@ -208,37 +200,24 @@ public final class Topics implements AutoCloseable {
      * @throws BrokerException with {@code TOPIC_MISSING}, naming the nearest topic there is
      */
     public TopicInfo describe(String name) {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        try {
-            TopicDescription description = await(
-                    admin().describeTopics(List.of(name)).topicNameValues().get(name));
+        return call(e -> explain("describe", name, e), topics -> {
+            List<TopicPartition> partitions = TopicAdmin.partitions(List.of(topics.describe(name)));
             Map<String, String> config = new HashMap<>();
-            await(admin().describeConfigs(List.of(resource)).values().get(resource))
+            topics.settingsOf(name)
                     .entries()
                     .forEach(entry -> config.put(entry.name(), entry.value() == null ? "" : entry.value()));
-            int partitions = description.partitions().size();
             return new TopicInfo(
                     name,
-                    partitions,
+                    partitions.size(),
                     config,
-                    offsets(name, partitions, OffsetSpec.earliest()),
-                    offsets(name, partitions, OffsetSpec.latest()));
-        } catch (ExecutionException e) {
-            throw explain("describe", name, e.getCause());
-        }
+                    byNumber(topics.offsets(partitions, OffsetSpec.earliest())),
+                    byNumber(topics.offsets(partitions, OffsetSpec.latest())));
+        });
     }
 
-    private Map<Integer, Long> offsets(String name, int partitions, OffsetSpec which) throws ExecutionException {
-        Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
-        for (int partition = 0; partition < partitions; partition++) {
-            wanted.put(new TopicPartition(name, partition), which);
-        }
-        Map<Integer, Long> offsets = new HashMap<>();
-        for (Map.Entry<TopicPartition, ListOffsetsResultInfo> entry :
-                await(admin().listOffsets(wanted).all()).entrySet()) {
-            offsets.put(entry.getKey().partition(), entry.getValue().offset());
-        }
-        return offsets;
+    private static Map<Integer, Long> byNumber(Map<TopicPartition, Long> offsets) {
+        return offsets.entrySet().stream()
+                .collect(Collectors.toMap(each -> each.getKey().partition(), Map.Entry::getValue));
     }
 
     /**
@@ -247,55 +226,41 @@ public final class Topics implements AutoCloseable {
      * @throws BrokerException with {@code TOPIC_MISSING}, naming the nearest topic there is
      */
     public void delete(String name) {
-        try {
-            await(admin().deleteTopics(List.of(name)).topicNameValues().get(name));
-            awaitListed(name, false);
-        } catch (ExecutionException e) {
-            throw explain("delete", name, e.getCause());
-        } catch (KafkaException e) {
-            throw explain("delete", name, e);
-        }
+        delete(name, TopicCollection.ofTopicNames(List.of(name)));
     }
 
     /** The ids of some topics, by name. */
     public Map<String, Uuid> ids(Predicate<String> isWanted) {
-        try {
-            return await(admin().listTopics().listings()).stream()
-                    .filter(topic -> isWanted.test(topic.name()))
-                    .collect(Collectors.toMap(TopicListing::name, TopicListing::topicId));
-        } catch (ExecutionException e) {
-            throw failed("list the topics", e.getCause());
-        }
+        return call(
+                        e -> failed("list the topics", e),
+                        topics -> topics.await(admin().listTopics().listings()))
+                .stream()
+                .filter(topic -> isWanted.test(topic.name()))
+                .collect(Collectors.toMap(TopicListing::name, TopicListing::topicId));
     }
 
     /** Removes a topic only if it still has this id. A broker that has no ids deletes it by name. */
     public void delete(String name, Uuid id) {
         if (Uuid.ZERO_UUID.equals(id)) {
             delete(name);
-            return;
-        }
-        try {
-            await(admin().deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all());
-            awaitListed(name, false);
-        } catch (ExecutionException e) {
-            throw explain("delete", name, e.getCause());
-        } catch (KafkaException e) {
-            throw explain("delete", name, e);
+        } else {
+            delete(name, TopicCollection.ofTopicIds(List.of(id)));
         }
     }
 
-    /**
-     * Waits until the broker's own view has caught up with the controller's answer: otherwise a topic just made would not
-     * exist for whoever asks next.
-     */
-    private void awaitListed(String name, boolean listed) throws ExecutionException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (await(admin().listTopics().names()).contains(name) != listed) {
-            if (System.nanoTime() > deadline) {
-                throw away("see the topic '" + name + "' " + (listed ? "made" : "removed"), new TimeoutException());
+    /** Also waits until the broker's own view has caught up with the controller's answer, or whoever asks next would still find the topic. */
+    private void delete(String name, TopicCollection topic) {
+        call(e -> explain("delete", name, e), topics -> {
+            topics.await(admin().deleteTopics(topic).all());
+            long deadline = System.nanoTime() + timeout.toNanos();
+            while (topics.names().contains(name)) {
+                if (System.nanoTime() > deadline) {
+                    throw away("see the topic '" + name + "' removed", new TimeoutException());
+                }
+                LockSupport.parkNanos(LISTING_INTERVAL.toNanos());
             }
-            LockSupport.parkNanos(LISTING_INTERVAL.toNanos());
-        }
+            return true;
+        });
     }
 
     private BrokerException explain(String action, String name, Throwable cause) {
@@ -331,12 +296,21 @@ public final class Topics implements AutoCloseable {
                 cause);
     }
 
-    private <T> T await(KafkaFuture<T> future) throws ExecutionException {
+    /** The client keeps the time limit; the margin lets its own answer, which says more, come first. */
+    private TopicAdmin topicAdmin() {
+        return new TopicAdmin(admin(), timeout.plusSeconds(1));
+    }
+
+    @FunctionalInterface
+    private interface Call<T> {
+        T on(TopicAdmin topics) throws InterruptedException;
+    }
+
+    private <T> T call(Function<KafkaException, BrokerException> onFailure, Call<T> call) {
         try {
-            // The client keeps the time limit; the margin lets its own answer, which says more, come first.
-            return future.get(timeout.toMillis() + 1_000, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            throw away("get an answer", e);
+            return call.on(topicAdmin());
+        } catch (KafkaException e) {
+            throw onFailure.apply(e);
         } catch (InterruptedException e) {
             throw interrupted(e);
         }

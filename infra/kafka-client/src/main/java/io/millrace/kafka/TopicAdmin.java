@@ -1,7 +1,10 @@
 package io.millrace.kafka;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +22,12 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -67,6 +72,53 @@ public final class TopicAdmin {
     public Set<String> names() throws InterruptedException {
         return new TreeSet<>(await(
                 admin.listTopics(new ListTopicsOptions().listInternal(true)).names()));
+    }
+
+    /** @throws UnknownTopicOrPartitionException if there is no such topic */
+    public TopicDescription describe(String topic) throws InterruptedException {
+        return await(Objects.requireNonNull(
+                admin.describeTopics(List.of(topic)).topicNameValues().get(topic)));
+    }
+
+    /** Those of the topics that exist, by name. */
+    public Map<String, TopicDescription> describeExisting(Collection<String> topics) throws InterruptedException {
+        Map<String, TopicDescription> found = new HashMap<>();
+        for (var topic : admin.describeTopics(topics).topicNameValues().entrySet()) {
+            try {
+                found.put(topic.getKey(), await(topic.getValue()));
+            } catch (UnknownTopicOrPartitionException e) {
+                // It is left out.
+            }
+        }
+        return found;
+    }
+
+    /** The partitions of topics, in order of topic and number. */
+    public static List<TopicPartition> partitions(Collection<TopicDescription> topics) {
+        List<TopicPartition> partitions = new ArrayList<>();
+        for (TopicDescription topic : topics) {
+            topic.partitions()
+                    .forEach(partition -> partitions.add(new TopicPartition(topic.name(), partition.partition())));
+        }
+        partitions.sort(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
+        return partitions;
+    }
+
+    /** With the events of open transactions. */
+    public Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec which)
+            throws InterruptedException {
+        return offsets(partitions, which, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    public Map<TopicPartition, Long> offsets(
+            Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation)
+            throws InterruptedException {
+        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
+        partitions.forEach(partition -> asked.put(partition, which));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        await(admin.listOffsets(asked, new ListOffsetsOptions(isolation)).all())
+                .forEach((partition, found) -> offsets.put(partition, found.offset()));
+        return offsets;
     }
 
     /**
@@ -131,14 +183,7 @@ public final class TopicAdmin {
      */
     private void awaitLeaders(String topic) throws InterruptedException {
         try {
-            Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-            for (TopicDescription description :
-                    await(admin.describeTopics(List.of(topic)).allTopicNames()).values()) {
-                description
-                        .partitions()
-                        .forEach(each -> ends.put(new TopicPartition(topic, each.partition()), OffsetSpec.latest()));
-            }
-            await(admin.listOffsets(ends).all());
+            offsets(partitions(List.of(describe(topic))), OffsetSpec.latest());
         } catch (KafkaException e) {
             LOG.debug("Topic {} has been created. Its clients report a lack of rights, or an outage.", topic, e);
         }
@@ -190,7 +235,7 @@ public final class TopicAdmin {
         }
     }
 
-    private Config settingsOf(String topic) throws InterruptedException {
+    public Config settingsOf(String topic) throws InterruptedException {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         return await(Objects.requireNonNull(
                 admin.describeConfigs(List.of(resource)).values().get(resource)));

@@ -225,11 +225,7 @@ public final class TopicFollower implements AutoCloseable {
         thread.interrupt(); // first: a thread that is woken starts to close its consumer, which an interrupt would
         // abort
         wake();
-        try {
-            thread.join(1000);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, 1000);
     }
 
     /** Ends a poll. Other requests are not interrupted: they wait behind a poll on the broker's side, and would never be answered. */

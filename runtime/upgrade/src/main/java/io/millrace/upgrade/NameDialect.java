@@ -6,6 +6,7 @@ import io.millrace.app.pipeline.Migration;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.ProjectUpgrade;
 import io.millrace.app.pipeline.StoredPlan;
+import io.millrace.base.FileTrees;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -101,9 +102,7 @@ public final class NameDialect implements Migration, EarlierFiles {
                 all.folderOf(pipeline).ifPresent(folders::add);
             } catch (UnusableStateException e) {
                 // The manifests are migrated later, so any of its versions may be the newest.
-                try (Stream<Path> versions = Files.list(states.resolve(pipeline))) {
-                    versions.forEach(folders::add);
-                }
+                folders.addAll(FileTrees.list(states.resolve(pipeline)));
             }
         }
         return folders.stream()

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.app.pipeline.Migration;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FileTrees;
 import io.millrace.base.Json;
 import io.millrace.dataflow.Steps;
 import java.io.IOException;
@@ -59,7 +60,8 @@ public final class WriteManifests implements Migration {
     private static void write(Path folder, Path file) throws IOException {
         ObjectNode manifest = Json.mapper().createObjectNode().put("format", 1);
         ObjectNode folders = manifest.putObject("folders");
-        for (String name : subfolders(folder)) { // a replacement comes after what it replaces
+        for (String name :
+                FileTrees.names(FileTrees.subdirectories(folder))) { // a replacement comes after what it replaces
             if (name.matches(ID + "(\\.replacement)?")) {
                 folders.put(name.replace(".replacement", ""), name);
             }
@@ -72,7 +74,7 @@ public final class WriteManifests implements Migration {
             current = folders.isEmpty() ? "" : folders.fieldNames().next();
         }
         manifest.set("versions", versions(current));
-        subfolders(folder.resolve("delivered")).stream()
+        FileTrees.names(FileTrees.subdirectories(folder.resolve("delivered"))).stream()
                 .filter(name -> !name.endsWith(".new"))
                 .forEach(manifest.putArray("delivered")::add);
         text(folder.resolve("moved")).lines().forEach(manifest.putArray("moved")::add);
@@ -106,15 +108,6 @@ public final class WriteManifests implements Migration {
                     : null;
         } catch (JacksonException e) {
             return null;
-        }
-    }
-
-    private static List<String> subfolders(Path folder) throws IOException {
-        try (Stream<Path> entries = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
-            return entries.filter(Files::isDirectory)
-                    .map(entry -> String.valueOf(entry.getFileName()))
-                    .sorted()
-                    .toList();
         }
     }
 

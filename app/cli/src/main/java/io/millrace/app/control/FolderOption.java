@@ -1,15 +1,14 @@
 package io.millrace.app.control;
 
 import io.millrace.app.deploy.DeployedPipelines;
+import io.millrace.base.FileTrees;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.server.project.FolderClaim;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -74,10 +73,9 @@ public class FolderOption {
 
     /** The folders in another one, which does not run itself, whose pipelines run. */
     static List<Path> runningIn(Path folder) {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(Files::isDirectory)
+        try {
+            return FileTrees.subdirectories(folder).stream()
                     .filter(child -> FolderClaim.find(child).isPresent() || DeployedPipelines.areIn(child))
-                    .sorted()
                     .toList();
         } catch (IOException e) {
             return List.of(); // not ours to read, so nothing of ours runs there

@@ -162,10 +162,6 @@ final class DebeziumReader implements AutoCloseable {
     @Override
     public void close() {
         stop();
-        try {
-            thread.join(STOP_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, STOP_MILLIS);
     }
 }

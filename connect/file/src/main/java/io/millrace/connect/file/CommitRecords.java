@@ -1,6 +1,7 @@
 package io.millrace.connect.file;
 
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FileTrees;
 import io.millrace.base.FolderLock;
 import io.millrace.base.Threads;
 import io.millrace.dataflow.Lineage;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,12 +86,10 @@ final class CommitRecords implements AutoCloseable {
         String prefix = PREFIX + escape(lineage.pipeline()) + "=";
         Path own = path(table, lineage);
         List<Path> found = new ArrayList<>();
-        try (Stream<Path> files = Files.list(table)) {
-            for (Path file : (Iterable<Path>) files.sorted()::iterator) {
-                String name = String.valueOf(file.getFileName());
-                if (name.startsWith(prefix) && !name.endsWith(NEW) && !file.equals(own) && !isLocked(file)) {
-                    found.add(file);
-                }
+        for (Path file : FileTrees.list(table)) {
+            String name = String.valueOf(file.getFileName());
+            if (name.startsWith(prefix) && !name.endsWith(NEW) && !file.equals(own) && !isLocked(file)) {
+                found.add(file);
             }
         }
         return found;

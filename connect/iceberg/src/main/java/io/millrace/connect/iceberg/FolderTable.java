@@ -1,6 +1,7 @@
 package io.millrace.connect.iceberg;
 
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.iceberg.LocationProviders;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableMetadataParser;
@@ -96,11 +96,9 @@ final class FolderTable implements TableOperations {
 
     /** 0 if there is none. Slow, since the folder also has all manifests. */
     private int newestVersion() {
-        if (!Files.isDirectory(folder)) {
-            return 0;
-        }
-        try (Stream<Path> all = Files.list(folder)) {
-            return all.map(file -> VERSION.matcher(String.valueOf(file.getFileName())))
+        try {
+            return FileTrees.list(folder).stream()
+                    .map(file -> VERSION.matcher(String.valueOf(file.getFileName())))
                     .filter(Matcher::matches)
                     .mapToInt(name -> Integer.parseInt(name.group(1)))
                     .filter(number -> file(number) != null)

@@ -152,10 +152,6 @@ final class SnapshotThread implements AutoCloseable {
     public void close() {
         writer.cancel();
         thread.interrupt();
-        try {
-            thread.join(CLOSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, CLOSE_MILLIS);
     }
 }

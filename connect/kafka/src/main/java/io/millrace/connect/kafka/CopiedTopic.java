@@ -8,6 +8,7 @@ import io.millrace.dataflow.SourceCoverage;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.TopicAdmin;
 import io.millrace.kafka.TopicScanner;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,11 +20,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.Header;
@@ -88,14 +89,10 @@ public final class CopiedTopic {
     /** @throws MillraceException if there is no such topic */
     public static Uuid idOf(KafkaClients clients, String topic) {
         try (Admin admin = clients.admin()) {
-            return Objects.requireNonNull(admin.describeTopics(List.of(topic))
-                            .allTopicNames()
-                            .get()
-                            .get(topic))
-                    .topicId();
-        } catch (ExecutionException e) {
+            return new TopicAdmin(admin, TIMEOUT).describe(topic).topicId();
+        } catch (KafkaException e) {
             throw new MillraceException(
-                    ErrorCode.UNAVAILABLE, "topic '" + topic + "' cannot be described: " + e.getCause(), null, e);
+                    ErrorCode.UNAVAILABLE, "topic '" + topic + "' cannot be described: " + e, null, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MillraceException(ErrorCode.UNAVAILABLE, "the start was interrupted", null, e);

@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.base.Futures;
 import io.millrace.connect.feed.FeedOrigin;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -16,9 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -93,10 +92,7 @@ public final class FeedComparison {
     public boolean awaitCommits(Duration timeout) throws InterruptedException {
         CompletableFuture<Long> sync = RunningFeed.sync(properties.bootstrapServers(), topic);
         try {
-            var unused = sync.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            return true;
-        } catch (ExecutionException | TimeoutException e) {
-            return false;
+            return Futures.tryGet(sync, timeout) != null;
         } finally {
             sync.cancel(false);
         }

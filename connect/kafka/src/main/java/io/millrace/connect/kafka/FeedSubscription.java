@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.base.Futures;
 import io.millrace.connect.feed.Feed;
 import io.millrace.connect.feed.FeedReader;
 import io.millrace.data.MillraceException;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -236,13 +236,6 @@ final class FeedSubscription implements FeedReader {
 
     /** Waits until the feed fails permanently for this table, and throws the reason. */
     void awaitFailure() throws Exception {
-        try {
-            failure.get();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof Exception cause) {
-                throw cause;
-            }
-            throw e;
-        }
+        Futures.get(failure);
     }
 }

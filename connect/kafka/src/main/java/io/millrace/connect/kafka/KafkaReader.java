@@ -4,6 +4,7 @@ import io.millrace.data.BatchBuilder;
 import io.millrace.dataflow.PolledReader;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SplitOutput;
+import io.millrace.kafka.TopicAdmin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -451,7 +452,7 @@ final class KafkaReader implements PolledReader {
         if (renewed.isEmpty()) {
             return false;
         }
-        List<TopicPartition> there = TopicDirectory.partitions(renewed.values());
+        List<TopicPartition> there = TopicAdmin.partitions(renewed.values());
         List<PartitionSplit> gone = moves.restart(own, renewed.keySet(), there, output);
         finish(own, gone, output);
         discovery.offer(there);

@@ -13,6 +13,7 @@ import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.LocalLog;
+import io.millrace.kafka.TopicAdmin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,7 +150,7 @@ final class KafkaSource implements DecodingSource {
             }
             Collection<TopicDescription> found = topics.topics(scan.topics()).values();
             found.forEach(topic -> topicIds.put(topic.name(), topic.topicId()));
-            partitions = TopicDirectory.partitions(found);
+            partitions = TopicAdmin.partitions(found);
         }
         boolean discovers = scan.range().isEndless(request) && !scan.discovery().isZero();
         if (partitions.isEmpty()) {
@@ -282,8 +283,7 @@ final class KafkaSource implements DecodingSource {
                 BrokerRetries.atStart(scan.properties(), request.table().name());
         Map<String, Long> ends = new HashMap<>();
         try (TopicDirectory topics = new TopicDirectory(scan.properties(), retries)) {
-            topics.ends(TopicDirectory.partitions(
-                            topics.describe(topicIds.keySet()).values()))
+            topics.ends(TopicAdmin.partitions(topics.describe(topicIds.keySet()).values()))
                     .forEach((partition, end) -> ends.put(PartitionSplit.nameOf(partition), end));
         }
         ends.forEach((split, end) -> {
@@ -310,7 +310,7 @@ final class KafkaSource implements DecodingSource {
             scan.setUp().run(topics);
             for (TopicDescription topic : topics.topics(scan.topics()).values()) {
                 Map<String, Long> ends = new HashMap<>();
-                topics.ends(TopicDirectory.partitions(List.of(topic)))
+                topics.ends(TopicAdmin.partitions(List.of(topic)))
                         .forEach((partition, end) -> ends.put(PartitionSplit.nameOf(partition), end));
                 all.add(new LogEnds(topic.topicId().toString(), ends));
             }
@@ -420,7 +420,7 @@ final class KafkaSource implements DecodingSource {
         splits.forEach(split -> names.add(split.substring(0, split.lastIndexOf('-'))));
         List<TopicPartition> same = new ArrayList<>();
         for (TopicDescription topic : topics.describe(names).values()) {
-            for (TopicPartition partition : TopicDirectory.partitions(List.of(topic))) {
+            for (TopicPartition partition : TopicAdmin.partitions(List.of(topic))) {
                 String split = PartitionSplit.nameOf(partition);
                 SplitNotes.Note note = recalled.get(split);
                 if (splits.contains(split) && (note == null || topic.topicId().equals(note.topicId()))) {
@@ -463,8 +463,8 @@ final class KafkaSource implements DecodingSource {
                 BrokerRetries.atStart(scan.properties(), request.table().name());
         try (TopicDirectory topics = new TopicDirectory(scan.properties(), retries)) {
             return topics
-                    .beginnings(TopicDirectory.partitions(
-                            topics.topics(scan.topics()).values()))
+                    .beginnings(
+                            TopicAdmin.partitions(topics.topics(scan.topics()).values()))
                     .values()
                     .stream()
                     .allMatch(offset -> offset == 0);

@@ -385,11 +385,7 @@ final class RunningFeed {
         }
 
         void awaitEnd() {
-            try {
-                thread.join(STOP_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            Threads.join(thread, STOP_MILLIS);
         }
     }
 }

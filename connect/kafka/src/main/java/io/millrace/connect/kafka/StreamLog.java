@@ -5,6 +5,7 @@ import io.millrace.connect.feed.FeedStream;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.CompactedTopic;
+import io.millrace.kafka.TopicAdmin;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -116,7 +117,7 @@ final class StreamLog implements FeedStream, AutoCloseable {
                             topic.name(),
                             TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
                             StreamBoundaries.COMPACTION_LAG.toMillis());
-                    ends.put(topic.name(), directory.ends(TopicDirectory.partitions(List.of(topic))));
+                    ends.put(topic.name(), directory.ends(TopicAdmin.partitions(List.of(topic))));
                 }
             }
         }
@@ -245,7 +246,7 @@ final class StreamLog implements FeedStream, AutoCloseable {
         try (TopicDirectory directory = writer.topics()) {
             ends.put(
                     topic,
-                    directory.ends(TopicDirectory.partitions(
+                    directory.ends(TopicAdmin.partitions(
                             directory.describe(Set.of(topic)).values())));
         }
         Stored stored = read(former);

@@ -1,6 +1,7 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.dataflow.LogEnds;
+import io.millrace.kafka.TopicAdmin;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +22,7 @@ final class TableEnds {
         TopicDescription description =
                 topics.topics(new TopicSelection(List.of(topic), null)).get(topic);
         Map<String, Long> positions = new HashMap<>();
-        topics.ends(TopicDirectory.partitions(List.of(description)))
+        topics.ends(TopicAdmin.partitions(List.of(description)))
                 .forEach((partition, end) -> positions.put(PartitionSplit.nameOf(partition), end));
         return new TableEnds(new LogEnds(description.topicId().toString(), positions));
     }

@@ -8,10 +8,7 @@ import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LocalTopics;
 import io.millrace.kafka.TopicAdmin;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +19,6 @@ import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -30,7 +26,6 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -128,30 +123,7 @@ final class TopicDirectory implements AutoCloseable {
     /** The same without a retry. */
     Map<String, TopicDescription> describeOnce(Set<String> topics) throws InterruptedException {
         LocalTopics local = local().orElse(null);
-        if (local != null) {
-            return local.describe(topics);
-        }
-        Map<String, TopicDescription> found = new HashMap<>();
-        for (Map.Entry<String, KafkaFuture<TopicDescription>> topic :
-                admin().describeTopics(topics).topicNameValues().entrySet()) {
-            try {
-                found.put(topic.getKey(), topicAdmin().await(topic.getValue()));
-            } catch (UnknownTopicOrPartitionException e) {
-                // It is left out.
-            }
-        }
-        return found;
-    }
-
-    /** The partitions of topics, in order of topic and number. */
-    static List<TopicPartition> partitions(Collection<TopicDescription> topics) {
-        List<TopicPartition> partitions = new ArrayList<>();
-        for (TopicDescription topic : topics) {
-            topic.partitions()
-                    .forEach(partition -> partitions.add(new TopicPartition(topic.name(), partition.partition())));
-        }
-        partitions.sort(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
-        return partitions;
+        return local != null ? local.describe(topics) : topicAdmin().describeExisting(topics);
     }
 
     /** Where partitions end, with events of transactions that are open. */
@@ -170,7 +142,7 @@ final class TopicDirectory implements AutoCloseable {
         if (known.isPresent()) {
             return known.get();
         }
-        return retries.retry(() -> listOffsets(partitions, which, IsolationLevel.READ_UNCOMMITTED));
+        return retries.retry(() -> topicAdmin().offsets(partitions, which));
     }
 
     /** Without a retry. The embedded broker leaves out the partitions that it does not serve. */
@@ -180,20 +152,7 @@ final class TopicDirectory implements AutoCloseable {
             return LocalLog.offsets(
                     bootstrapServers, isolation, partitions, LocalLog.Partition::endOffset, missing -> false);
         }
-        return listOffsets(partitions, OffsetSpec.latest(), isolation);
-    }
-
-    private Map<TopicPartition, Long> listOffsets(
-            Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation)
-            throws InterruptedException {
-        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-        partitions.forEach(partition -> asked.put(partition, which));
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        topicAdmin()
-                .await(admin().listOffsets(asked, new ListOffsetsOptions(isolation))
-                        .all())
-                .forEach((partition, found) -> offsets.put(partition, found.offset()));
-        return offsets;
+        return topicAdmin().offsets(partitions, OffsetSpec.latest(), isolation);
     }
 
     /** For people: the open transaction that begins at an offset, as exactly as the broker tells this client. */
@@ -280,13 +239,10 @@ final class TopicDirectory implements AutoCloseable {
         if (local.isPresent()) {
             return local;
         }
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+
         return retries.retry(() -> {
             try {
-                return Optional.of(topicAdmin()
-                        .await(admin().describeConfigs(List.of(resource))
-                                .values()
-                                .get(resource)));
+                return Optional.of(topicAdmin().settingsOf(topic));
             } catch (AuthorizationException | UnknownTopicOrPartitionException e) {
                 return Optional.empty();
             }

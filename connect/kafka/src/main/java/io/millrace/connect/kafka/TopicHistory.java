@@ -5,6 +5,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.SourceCoverage;
 import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.TopicAdmin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -115,8 +116,8 @@ final class TopicHistory {
     }
 
     private List<Included> everything(TopicDirectory directory) throws InterruptedException {
-        List<TopicPartition> partitions = TopicDirectory.partitions(
-                directory.describe(Set.copyOf(topics())).values());
+        List<TopicPartition> partitions =
+                TopicAdmin.partitions(directory.describe(Set.copyOf(topics())).values());
         Map<TopicPartition, Long> ends = directory.ends(partitions);
         List<Included> all = new ArrayList<>();
         for (TopicPartition partition : partitions) {
@@ -183,7 +184,7 @@ final class TopicHistory {
         }
         Map<String, TopicDescription> topics = directory.describe(
                 included.stream().map(each -> each.partition().topic()).collect(Collectors.toSet()));
-        List<TopicPartition> existing = TopicDirectory.partitions(topics.values());
+        List<TopicPartition> existing = TopicAdmin.partitions(topics.values());
         Map<TopicPartition, Long> beginnings = directory.beginnings(existing);
         Map<TopicPartition, Long> ends = directory.ends(existing);
         Map<String, String> policies = new TreeMap<>();

@@ -1,5 +1,6 @@
 package io.millrace.connect.kinesis;
 
+import io.millrace.base.Futures;
 import io.millrace.base.Threads;
 import io.millrace.connect.feed.Feed;
 import io.millrace.connect.feed.FeedOutput;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -183,11 +183,7 @@ final class KinesisFeed implements Feed {
         }
         List<ShardReader.Answer> answers = new ArrayList<>();
         for (Future<ShardReader.Answer> answer : asked) {
-            try {
-                answers.add(answer.get());
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof Exception cause ? cause : e;
-            }
+            answers.add(Futures.get(answer));
         }
         return answers;
     }

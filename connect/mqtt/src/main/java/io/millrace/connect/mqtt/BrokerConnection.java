@@ -3,11 +3,12 @@ package io.millrace.connect.mqtt;
 import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.MqttClientBuilder;
 import com.hivemq.client.mqtt.MqttClientSslConfig;
+import io.millrace.base.Futures;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A connection to a broker, in one version of the protocol. It is not made anew when it has ended. */
@@ -62,12 +63,6 @@ abstract class BrokerConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            disconnect().get(GOODBYE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            // It is gone already.
-        }
+        Futures.tryGetQuietly(disconnect(), Duration.ofSeconds(GOODBYE_SECONDS)); // it may be gone already
     }
 }

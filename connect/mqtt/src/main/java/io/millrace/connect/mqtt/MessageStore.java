@@ -1,9 +1,9 @@
 package io.millrace.connect.mqtt;
 
+import io.millrace.base.Futures;
 import io.millrace.base.Threads;
 import io.millrace.connect.feed.FeedOutput;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
@@ -25,9 +25,7 @@ final class MessageStore {
         });
         Thread writer = Threads.startDaemon("feed " + table + " writer", step);
         try {
-            step.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof Exception cause ? cause : e;
+            Futures.get(step);
         } catch (InterruptedException stop) {
             TimeUnit.SECONDS.timedJoin(writer, STOP_SECONDS);
             writer.interrupt();

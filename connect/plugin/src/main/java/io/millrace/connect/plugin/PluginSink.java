@@ -1,5 +1,6 @@
 package io.millrace.connect.plugin;
 
+import io.millrace.base.Futures;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
@@ -8,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +52,7 @@ final class PluginSink implements Sink {
                 table,
                 reporter -> new PluginTarget(classes, connectorClass, config, new TopicPartition(topic, 0), reporter));
         delivery = begun;
-        try {
-            begun.started().get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof Exception cause ? cause : e;
-        }
+        Futures.get(begun.started());
     }
 
     @Override

@@ -192,10 +192,6 @@ final class Exporter {
     /** Waits for the last round, at most this long. */
     void awaitEnd(long millis) {
         liveness.close();
-        try {
-            thread.join(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, millis);
     }
 }

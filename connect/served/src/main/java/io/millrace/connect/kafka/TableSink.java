@@ -14,6 +14,7 @@ import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.kafka.ServedFormat.Share;
+import io.millrace.kafka.TopicAdmin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -170,8 +171,7 @@ final class TableSink implements MaintainedSink, KafkaSink.Neighbor {
     public boolean isEmpty() throws InterruptedException {
         try (TopicDirectory topics = new TopicDirectory(target.properties(), target.retries())) {
             return topics
-                    .ends(TopicDirectory.partitions(
-                            topics.describe(Set.of(topic())).values()))
+                    .ends(TopicAdmin.partitions(topics.describe(Set.of(topic())).values()))
                     .values()
                     .stream()
                     .allMatch(end -> end == 0);

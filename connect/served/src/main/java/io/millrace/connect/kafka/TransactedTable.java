@@ -6,6 +6,7 @@ import io.millrace.connect.commits.RowEncoder;
 import io.millrace.connect.commits.TableLayout;
 import io.millrace.data.Batch;
 import io.millrace.kafka.ServedFormat.EpochHeader;
+import io.millrace.kafka.TopicAdmin;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -56,7 +57,7 @@ final class TransactedTable implements CommitListener {
             return null;
         }
         long[] ends = new long[description.partitions().size()];
-        topics.ends(TopicDirectory.partitions(List.of(description)))
+        topics.ends(TopicAdmin.partitions(List.of(description)))
                 .forEach((partition, end) -> ends[partition.partition()] = end);
         return new TransactedTable(bootstrapServers, description, layout, ends);
     }

@@ -271,11 +271,7 @@ final class WebhookDelivery implements AutoCloseable {
             lock.notifyAll();
         }
         thread.interrupt();
-        try {
-            thread.join(CLOSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, CLOSE_MILLIS);
         if (left > 0) {
             LOG.warn(
                     "{} rows for webhook '{}' were not delivered before the pipeline stopped. They are sent after the next"

@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.base.Futures;
 import io.millrace.base.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -47,11 +48,7 @@ final class DeliveryThread implements AutoCloseable {
 
     /** Waits for all that was submitted. */
     void await() throws Exception {
-        try {
-            last.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof Exception cause ? cause : e;
-        }
+        Futures.get(last);
     }
 
     @Override

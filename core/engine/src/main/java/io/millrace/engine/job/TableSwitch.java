@@ -1,5 +1,6 @@
 package io.millrace.engine.job;
 
+import io.millrace.base.Futures;
 import io.millrace.base.Json;
 import io.millrace.data.BatchCodec;
 import io.millrace.data.ErrorCode;
@@ -30,7 +31,6 @@ import java.io.InputStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -206,11 +206,7 @@ final class TableSwitch {
     private void commit(Sink sink, long epoch, @Nullable StagedOutput staged, DeadLetters letters) throws Exception {
         CompletableFuture<Void> done = staged == null ? Sink.DELIVERED : sink.commit(epoch, List.of(staged));
         sink.advanceTime(Watermarks.UNKNOWN, pipeline.position().clockMillis());
-        try {
-            done.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof Exception cause ? cause : e;
-        }
+        Futures.get(done);
         List<DeadLetter> refused = sink.takeRefused();
         if (!refused.isEmpty()) {
             letters.accept(refused);

@@ -1,5 +1,6 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.FileTrees;
 import io.millrace.base.FolderLock;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -19,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * The folder in which one pipeline keeps what it needs to go on after a crash:
@@ -137,11 +137,9 @@ public final class StateFolder implements AutoCloseable {
 
     /** Whether a folder, which may be in use or missing, has state to resume from. */
     public static boolean hasSnapshot(Path folder) {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> file.getFileName().toString())
+        try {
+            return FileTrees.names(FileTrees.list(folder)).stream()
                     .anyMatch(name -> name.startsWith(SNAPSHOT) && !name.endsWith(NEW));
-        } catch (NoSuchFileException e) {
-            return false;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.base.Futures;
 import io.millrace.base.Job;
 import io.millrace.base.Scheduler;
 import io.millrace.data.Limits;
@@ -24,7 +25,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -167,11 +167,7 @@ final class Committer {
 
         /** Throws what has gone wrong, if anything has. */
         void check() throws Exception {
-            try {
-                all.get();
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof Exception cause ? cause : e;
-            }
+            Futures.get(all);
         }
 
         List<Integer> sinks() {

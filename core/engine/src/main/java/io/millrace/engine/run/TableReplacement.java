@@ -172,11 +172,7 @@ final class TableReplacement implements AutoCloseable {
             return;
         }
         own.interrupt();
-        try {
-            own.join(CLOSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(own, CLOSE_MILLIS);
         if (!own.isAlive()) {
             discard();
         }

@@ -6,6 +6,7 @@ import io.millrace.app.job.JobStart;
 import io.millrace.app.job.KafkaJobLog;
 import io.millrace.app.job.StatusLog;
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FileTrees;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -210,20 +210,13 @@ final class Deployments {
     }
 
     private <T> List<T> all(Function<Path, Optional<T>> reader) {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        List<T> found = new ArrayList<>();
-        try (Stream<Path> files = Files.list(folder)) {
-            for (Path file : files.filter(each -> each.toString().endsWith(ENDING))
-                    .sorted()
-                    .toList()) {
-                reader.apply(file).ifPresent(found::add);
-            }
+        try {
+            return FileTrees.list(folder, ENDING).stream()
+                    .flatMap(file -> reader.apply(file).stream())
+                    .toList();
         } catch (IOException e) {
             throw cannotBe("read", folder, e);
         }
-        return found;
     }
 
     Optional<Deployment> find(String name) {
@@ -300,13 +293,11 @@ final class Deployments {
 
     /** Removes what the cluster was sent for a pipeline, but for one. */
     void removeJars(String name, String kept) {
-        try (Stream<Path> files = Files.list(folder)) {
-            List<Path> old = files.filter(
-                            file -> isJarOf(name, file.getFileName().toString()))
-                    .filter(file -> !file.getFileName().toString().equals(kept))
-                    .toList();
-            for (Path file : old) {
-                Files.deleteIfExists(file);
+        try {
+            for (String file : FileTrees.names(FileTrees.list(folder))) {
+                if (isJarOf(name, file) && !file.equals(kept)) {
+                    Files.deleteIfExists(folder.resolve(file));
+                }
             }
         } catch (IOException e) {
             // They take room, and nothing else.

@@ -345,10 +345,6 @@ final class JobLink implements AutoCloseable {
     public void close() {
         isClosed = true;
         thread.interrupt();
-        try {
-            thread.join(CLOSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, CLOSE_MILLIS);
     }
 }

@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -309,13 +308,10 @@ public final class KafkaJobLog implements JobLog, StatusLog {
             TopicAdmin calls = new TopicAdmin(admin, TIMEOUT);
             List<String> existing =
                     topics.stream().filter(calls.names()::contains).toList();
-            Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-            calls.await(admin.describeTopics(existing).allTopicNames())
-                    .forEach((topic, found) -> found.partitions()
-                            .forEach(each ->
-                                    ends.put(new TopicPartition(topic, each.partition()), OffsetSpec.latest())));
-            return calls.await(admin.listOffsets(ends).all()).entrySet().stream()
-                    .filter(end -> end.getValue().offset() > 0)
+            List<TopicPartition> partitions =
+                    TopicAdmin.partitions(calls.describeExisting(existing).values());
+            return calls.offsets(partitions, OffsetSpec.latest()).entrySet().stream()
+                    .filter(end -> end.getValue() > 0)
                     .map(end -> end.getKey().topic())
                     .distinct()
                     .sorted()

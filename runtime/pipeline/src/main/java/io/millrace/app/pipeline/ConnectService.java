@@ -1,15 +1,14 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.base.FileTrees;
 import io.millrace.connect.worker.ConnectApi;
 import io.millrace.connect.worker.WorkerOptions;
 import io.millrace.serve.http.HttpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Kafka Connect in this process, with its REST paths, for those who want it. */
@@ -40,11 +39,8 @@ public final class ConnectService implements AutoCloseable {
     }
 
     private static List<Path> foldersIn(Path directory) {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(Files::isDirectory).sorted().toList();
+        try {
+            return FileTrees.subdirectories(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -30,7 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.jspecify.annotations.Nullable;
@@ -558,10 +557,8 @@ public final class PipelineStates {
 
     /** The names of the pipelines that have run here. */
     public List<String> pipelines() {
-        try (Stream<Path> folders = Files.isDirectory(root) ? Files.list(root) : Stream.empty()) {
-            return folders.filter(Files::isDirectory)
-                    .map(folder -> folder.getFileName().toString())
-                    .toList();
+        try {
+            return PipelineFolder.subfolders(root);
         } catch (IOException e) {
             throw failure(root, e);
         }

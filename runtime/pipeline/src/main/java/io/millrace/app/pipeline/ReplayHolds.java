@@ -1,17 +1,16 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.base.FileTrees;
 import io.millrace.engine.recovery.StoredProgress;
 import io.millrace.kafka.InternalTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,11 +55,7 @@ final class ReplayHolds implements ToLongFunction<TopicPartition> {
 
     private Map<String, Long> readAll() throws IOException {
         Map<String, Long> positions = new HashMap<>();
-        if (Files.isDirectory(states)) {
-            try (Stream<Path> pipelines = Files.list(states)) {
-                pipelines.filter(Files::isDirectory).forEach(pipeline -> add(pipeline, positions));
-            }
-        }
+        FileTrees.subdirectories(states).forEach(pipeline -> add(pipeline, positions));
         return positions;
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.base.FileTrees;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
@@ -7,13 +8,11 @@ import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The jars in {@code lib/} of the working directory and of the installation: Flink connectors, formats and functions. */
 public final class UserLibraries implements AutoCloseable {
@@ -61,13 +60,8 @@ public final class UserLibraries implements AutoCloseable {
     }
 
     static List<Path> jarsIn(Path directory) {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(".jar"))
-                    .sorted()
-                    .toList();
+        try {
+            return FileTrees.list(directory, ".jar");
         } catch (IOException e) {
             throw new MillraceException(
                     ErrorCode.IO, "Folder " + directory + " cannot be read: " + e.getMessage(), null, e);

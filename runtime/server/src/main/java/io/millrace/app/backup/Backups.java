@@ -268,10 +268,6 @@ public final class Backups implements BackupControl, AutoCloseable {
         isClosed = true;
         gauges.close();
         schedule.interrupt();
-        try {
-            schedule.join(1_000);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(schedule, 1_000);
     }
 }

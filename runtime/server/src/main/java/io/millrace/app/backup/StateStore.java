@@ -279,11 +279,7 @@ public final class StateStore implements StateMirror, AutoCloseable {
             gauge.close();
         }
         closed.countDown();
-        try {
-            thread.join(CLOSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, CLOSE_MILLIS);
         thread.interrupt();
     }
 }

@@ -128,11 +128,7 @@ public final class Verifications implements VerifyControl, AutoCloseable {
 
     private static void stop(Thread thread) {
         thread.interrupt();
-        try {
-            thread.join(STOP_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.join(thread, STOP_MILLIS);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.Topics;
+import io.millrace.base.FileTrees;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StoredProgress;
@@ -31,7 +32,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.jspecify.annotations.Nullable;
@@ -239,7 +239,7 @@ public final class StateCheck {
         // A version that has no state yet has a folder too, with its plan.
         boolean isGone = current == null
                 ? known == null && states.isEmpty()
-                : entries(current).isEmpty();
+                : FileTrees.list(current).isEmpty();
         Doubt old = null;
         for (Map.Entry<PlannedTable, List<DeliveredEpochs.Marker>> sink :
                 delivered.bySink().entrySet()) {
@@ -294,7 +294,7 @@ public final class StateCheck {
     /** A snapshot of a volume keeps the times of its files. */
     private static long lastWrittenMillis(Path stateFolder) throws IOException {
         long newest = 0;
-        for (Path file : entries(stateFolder)) {
+        for (Path file : FileTrees.list(stateFolder)) {
             try {
                 if (!file.endsWith("lock")) {
                     newest = Math.max(newest, Files.getLastModifiedTime(file).toMillis());
@@ -333,14 +333,6 @@ public final class StateCheck {
             return StoredProgress.lastEpoch(folder);
         } catch (MillraceException e) {
             return null; // an unknown format, which the start reports
-        }
-    }
-
-    private static List<Path> entries(Path folder) throws IOException {
-        try (Stream<Path> entries = Files.list(folder)) {
-            return entries.toList();
-        } catch (NoSuchFileException e) {
-            return List.of();
         }
     }
 

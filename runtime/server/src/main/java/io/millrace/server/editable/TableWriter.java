@@ -11,6 +11,7 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.kafka.TopicAdmin;
 import io.millrace.kafka.TransactionalWriter;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.table.ServedTable;
@@ -33,7 +34,6 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -154,20 +154,17 @@ public final class TableWriter implements ProjectEdits.EditableTable {
             }
             check.run();
             createTopic(clients, topic);
-            TopicDescription description = Objects.requireNonNull(
-                    admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic));
+            TopicAdmin topics = new TopicAdmin(admin, TIMEOUT);
+            topicId = topics.describe(topic).topicId().toString();
             TopicPartition partition = new TopicPartition(topic, 0);
-            end = admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
-                    .partitionResult(partition)
-                    .get()
-                    .offset();
-            topicId = description.topicId().toString();
+            end = Objects.requireNonNull(
+                    topics.offsets(List.of(partition), OffsetSpec.latest()).get(partition));
             lastEpoch = -1;
             visible = null;
             show.run();
             rules = newRules;
             table = definition;
-        } catch (ExecutionException | KafkaException | BrokerException e) {
+        } catch (KafkaException | BrokerException e) {
             close();
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,

@@ -242,11 +242,7 @@ public final class PolicyEnforcer implements AutoCloseable {
         Thread thread = confirming;
         if (thread != null) {
             thread.interrupt();
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            Threads.join(thread, 0);
         }
     }
 

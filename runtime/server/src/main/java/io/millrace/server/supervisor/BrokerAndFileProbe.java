@@ -1,5 +1,6 @@
 package io.millrace.server.supervisor;
 
+import io.millrace.base.Futures;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.kafka.KafkaClients;
@@ -9,14 +10,12 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.ConfigurationUtils;
@@ -76,20 +75,18 @@ public final class BrokerAndFileProbe implements DependencyProbe {
 
     /** The ids of these topics, so that one that was made anew is another one; or that the broker does not answer. */
     private static Object topics(Admin admin, Set<String> names, boolean isOpen) {
-        try {
-            Map<String, String> ids = new TreeMap<>();
-            for (TopicListing topic : admin.listTopics().listings().get(2L * ANSWER_MILLIS, TimeUnit.MILLISECONDS)) {
-                if (isOpen || names.contains(topic.name())) {
-                    ids.put(topic.name(), topic.topicId().toString());
-                }
-            }
-            return ids;
-        } catch (ExecutionException | TimeoutException e) {
-            return "away";
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        Collection<TopicListing> all =
+                Futures.tryGetQuietly(admin.listTopics().listings(), Duration.ofMillis(2L * ANSWER_MILLIS));
+        if (all == null) {
             return "away";
         }
+        Map<String, String> ids = new TreeMap<>();
+        for (TopicListing topic : all) {
+            if (isOpen || names.contains(topic.name())) {
+                ids.put(topic.name(), topic.topicId().toString());
+            }
+        }
+        return ids;
     }
 
     private static boolean exists(String path) {

@@ -2,6 +2,7 @@ package io.millrace.serve.http;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.javalin.http.Context;
+import io.millrace.base.Futures;
 import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.log.DeadLetter;
 import io.millrace.serve.log.DeadLetters;
@@ -12,10 +13,8 @@ import io.millrace.serve.pipeline.PrometheusMetrics;
 import io.millrace.serve.pipeline.StatusSampler;
 import io.millrace.serve.pipeline.WatermarkReport;
 import io.millrace.serve.rights.UserRights;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -125,13 +124,8 @@ final class PipelineRoutes {
 
     /** A letter that was written before the request is in the answer, if the log gives it in time. */
     private void awaitDeadLetters() {
-        try {
-            follower.current(List.of(DeadLetters.TOPIC)).get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            // Those that are known are better than none; GET /health says if the log is away.
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        // Those that are known are better than none; GET /health says if the log is away.
+        Futures.tryGetQuietly(follower.current(List.of(DeadLetters.TOPIC)), Duration.ofMillis(PATIENCE_MILLIS));
     }
 
     private static int limit(Context context) {

@@ -1,6 +1,7 @@
 package io.millrace.serve.project;
 
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FileTrees;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
@@ -43,11 +43,9 @@ public final class DashboardFolder {
 
     /** All dashboards by name, including those whose files have a problem. */
     public synchronized List<Dashboard> list() {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> entries = Files.list(folder)) {
-            List<String> files = entries.filter(Files::isRegularFile)
+        try {
+            List<String> files = FileTrees.list(folder).stream()
+                    .filter(Files::isRegularFile)
                     .map(entry -> String.valueOf(entry.getFileName()))
                     .filter(file -> !file.startsWith(".") && (file.endsWith(ENDING) || file.endsWith(".yml")))
                     .sorted()

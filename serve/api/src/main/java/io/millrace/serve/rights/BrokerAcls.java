@@ -4,6 +4,7 @@ import io.millrace.access.Access;
 import io.millrace.access.Role;
 import io.millrace.access.TopicRules;
 import io.millrace.access.User;
+import io.millrace.base.Futures;
 import io.millrace.serve.log.LogAnswers;
 import io.millrace.serve.log.LogClients;
 import io.millrace.serve.log.LogUnavailableException;
@@ -13,8 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -115,15 +116,8 @@ public final class BrokerAcls {
         if (last == null) {
             return LogAnswers.await(newest.answer(), "say who may use its topics");
         }
-        try {
-            return newest.answer()
-                    .get(newest.sentNanos() + REFRESH_WAIT_NANOS - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            return last;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return last;
-        }
+        Duration wait = Duration.ofNanos(newest.sentNanos() + REFRESH_WAIT_NANOS - System.nanoTime());
+        return Objects.requireNonNullElse(Futures.tryGetQuietly(newest.answer(), wait), last);
     }
 
     private synchronized Request refresh() {

@@ -23,7 +23,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -102,7 +101,7 @@ public final class SchemasTopic implements AutoCloseable {
         TopicAdmin topics = new TopicAdmin(admin, TIMEOUT);
         try {
             if (topics.names().contains(NAME) || !topics.createIfMissing(CompactedTopic.newTopic(NAME, Map.of()))) {
-                check();
+                check(topics);
             }
         } catch (KafkaException e) {
             throw unavailable(e);
@@ -113,16 +112,10 @@ public final class SchemasTopic implements AutoCloseable {
     }
 
     /** What is kept in a topic that forgets is lost one day, without a word. */
-    private void check() {
-        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, NAME);
-        String policy = await(admin.describeConfigs(List.of(topic)).all())
-                .get(topic)
-                .get(TopicConfig.CLEANUP_POLICY_CONFIG)
-                .value();
-        int partitions = await(admin.describeTopics(List.of(NAME)).allTopicNames())
-                .get(NAME)
-                .partitions()
-                .size();
+    private void check(TopicAdmin topics) throws InterruptedException {
+        String policy =
+                topics.settingsOf(NAME).get(TopicConfig.CLEANUP_POLICY_CONFIG).value();
+        int partitions = topics.describe(NAME).partitions().size();
         if (!policy.equals(TopicConfig.CLEANUP_POLICY_COMPACT) || partitions != 1) {
             throw new RegistryUnavailableException("Topic " + NAME + " has " + partitions
                     + " partition(s) and cleanup.policy=" + policy

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,9 +87,7 @@ final class CheckpointDirectory implements AutoCloseable {
 
     /** The folders of all tables, served now or not. */
     List<Path> folders() throws IOException {
-        try (Stream<Path> all = Files.isDirectory(path) ? Files.list(path) : Stream.empty()) {
-            return all.toList();
-        }
+        return FileTrees.list(path);
     }
 
     /** Makes it the first choice of the next process. */

@@ -1,6 +1,7 @@
 package io.millrace.serve.log;
 
 import io.millrace.base.Causes;
+import io.millrace.base.Futures;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat.EpochHeader;
@@ -28,9 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -403,14 +402,7 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
 
     @Override
     public @Nullable Map<Integer, Long> ends(String topic, Duration timeout) {
-        try {
-            return onceStarted(List.of(topic), () -> follower.ends(topic)).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            return null;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return null;
-        }
+        return Futures.tryGetQuietly(onceStarted(List.of(topic), () -> follower.ends(topic)), timeout);
     }
 
     @Override

@@ -13,9 +13,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -73,17 +70,7 @@ public final class KafkaLogClients implements LogClients {
 
     @Override
     public Set<String> topicNames(Duration timeout) {
-        try {
-            return admin().listTopics().names().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new LogUnavailableException(
-                    "The Kafka log at " + bootstrapServers + " did not list its topics within " + timeout.toMillis()
-                            + " ms.",
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new LogUnavailableException("Interrupted while listing topics at " + bootstrapServers + ".", e);
-        }
+        return LogAnswers.await(admin().listTopics().names(), "list its topics", timeout);
     }
 
     @Override

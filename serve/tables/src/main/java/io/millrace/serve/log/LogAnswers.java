@@ -1,5 +1,6 @@
 package io.millrace.serve.log;
 
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -7,7 +8,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Waits for what the log was asked, but not for ever. */
 public final class LogAnswers {
-    private static final long PATIENCE_SECONDS = 15;
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private LogAnswers() {}
 
@@ -16,8 +17,12 @@ public final class LogAnswers {
      * @throws LogUnavailableException with the reason as its cause
      */
     public static <T> T await(Future<T> answer, String what) {
+        return await(answer, what, PATIENCE);
+    }
+
+    static <T> T await(Future<T> answer, String what, Duration timeout) {
         try {
-            return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw new LogUnavailableException(
                     "The Kafka log did not " + what + ": " + e.getCause().getMessage(), e.getCause());

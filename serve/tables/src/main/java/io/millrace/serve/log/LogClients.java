@@ -1,15 +1,18 @@
 package io.millrace.serve.log;
 
+import io.millrace.kafka.TopicAdmin;
 import io.millrace.kafka.TopicFollower;
 import io.millrace.kafka.TopicScanner;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.Nullable;
 
 /** Opens clients of the log; each call may take as long as loading the Kafka classes, a few hundred milliseconds. */
@@ -20,6 +23,8 @@ public interface LogClients extends AutoCloseable {
 
     /** The id of its consumer if the broker is in this process. */
     String LOCAL_FOLLOWER_ID = FOLLOWER_NAME + "-local";
+
+    Duration ADMIN_TIMEOUT = Duration.ofSeconds(5);
 
     /** A consumer without a group, from the earliest offset, reading committed records only. */
     Consumer<byte[], byte[]> consumer();
@@ -56,7 +61,15 @@ public interface LogClients extends AutoCloseable {
      * @throws KafkaException when the broker does not say
      */
     default Map<String, String> topicIds(Collection<String> topics) {
-        return TopicFacts.ids(admin(), topics);
+        try {
+            Map<String, String> ids = new HashMap<>();
+            new TopicAdmin(admin(), ADMIN_TIMEOUT)
+                    .describeExisting(topics)
+                    .forEach((name, topic) -> ids.put(name, topic.topicId().toString()));
+            return ids;
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
     }
 
     /**
@@ -65,7 +78,12 @@ public interface LogClients extends AutoCloseable {
      * @throws KafkaException when the broker does not say
      */
     default @Nullable Duration tombstoneRetention(String topic) {
-        return TopicFacts.tombstoneRetention(admin(), topic);
+        try {
+            return TopicAdmin.tombstoneRetention(
+                    new TopicAdmin(admin(), ADMIN_TIMEOUT).settingsOf(topic), Duration.ZERO);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
     }
 
     /** Where the log is, for messages. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.access.AccessFolder;
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FileTrees;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.server.catalog.WorkingCopy;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A project's folder as the working copy of its catalog. {@code .millrace/catalog/ID} has the revision that it has received. For one thread. */
@@ -122,9 +122,8 @@ public final class FolderCopy implements WorkingCopy {
             files.put(USERS, shared.users().userFile());
         }
         Path columns = marks.resolve(COLUMNS);
-        try (Stream<Path> all = Files.isDirectory(columns) ? Files.list(columns) : Stream.empty()) {
-            all.filter(file -> file.toString().endsWith(".sql"))
-                    .forEach(file -> files.put(COLUMNS + file.getFileName(), file));
+        try {
+            FileTrees.list(columns, ".sql").forEach(file -> files.put(COLUMNS + file.getFileName(), file));
         } catch (IOException e) {
             throw failure(columns, e);
         }

@@ -2,6 +2,7 @@ package io.millrace.server.catalog.storage;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FileTrees;
 import io.millrace.base.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** The files that say which pipelines run on clusters, as documents of the catalog. Each is named by its path in {@code .millrace}, and empty once it is deleted. */
 public final class JobRecords {
@@ -42,10 +42,7 @@ public final class JobRecords {
     Map<String, String> documents(Set<String> recorded) throws IOException {
         Set<String> names = new TreeSet<>(Set.of(INTENT));
         Path folder = marks.resolve(FOLDER);
-        try (Stream<Path> all = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
-            all.filter(file -> file.toString().endsWith(".json"))
-                    .forEach(file -> names.add(FOLDER + "/" + file.getFileName()));
-        }
+        FileTrees.list(folder, ".json").forEach(file -> names.add(FOLDER + "/" + file.getFileName()));
         Map<String, String> texts = new TreeMap<>();
         recorded.stream().filter(JobRecords::isRecord).forEach(name -> texts.put(name, ""));
         Set<String> used = new HashSet<>();
